@@ -41,6 +41,7 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
   void describe_extra_requests(Fields& settings, std::span<const Operation> operations);
   void init_default_mix(std::span<const Operation> operations);
   void describe_key_settings(Fields& settings, std::span<const Operation> operations);
+  void report_supplied_settings(Fields& settings) const;
   void check_workload_source_conflicts(Fields& settings) const;
   void check_operation_mix(Fields& settings, std::span<const Operation> operations) const;
   void report_unused_settings(Fields& settings, std::span<const Operation> operations) const;
@@ -123,6 +124,7 @@ void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operatio
   settings.only_where(!config_.extra.empty() || settings.sets("extra"), "challenge",
                       [&](Fields& here) { describe_extra_requests(here, operations); });
 
+  report_supplied_settings(settings);
   check_workload_source_conflicts(settings);
   check_operation_mix(settings, operations);
   report_unused_settings(settings, operations);
@@ -164,6 +166,20 @@ bool BuiltInWorkloadFactory::mix_includes(std::string_view operation) const {
   const auto found = config_.mix.find(operation);
   return (found != config_.mix.end() && found->second > 0) ||
          std::ranges::count(config_.extra, operation, &ExtraConfig::operation) > 0;
+}
+
+void BuiltInWorkloadFactory::report_supplied_settings(Fields& settings) const {
+  const Profile profile = profile_ != 0 ? *selected_workload_profile() : Profile{};
+  const auto report = [&](const char* setting, bool by_preset, bool by_profile, bool by_trace) {
+    if (by_preset && preset_ != 0) settings.supplies("preset", setting);
+    if (by_profile) settings.supplies("profile", setting);
+    if (by_trace) settings.supplies("trace", setting);
+  };
+  report("/workload/arrivals/rate", false, profile.rate_per_s.has_value(), has_trace_);
+  report("/workload/mix", true, profile.get_percent.has_value(), has_trace_operations());
+  report("/workload/keys/count", false, false, has_trace_);
+  report("/workload/keys/distribution", true, profile.zipf_exponent.has_value(), has_trace_);
+  report("/workload/value_size", true, profile.value_bytes.has_value(), has_trace_value_sizes());
 }
 
 void BuiltInWorkloadFactory::check_workload_source_conflicts(Fields& settings) const {

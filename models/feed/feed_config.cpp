@@ -84,6 +84,8 @@ void FeedConfig::describe(Fields& settings) {
         if (graph.on && graph.file.empty())
           own.objection("file", "name the file that has the graph");
       });
+  for (const char* setting : {"/feed/followers", "/workload/keys/count"})
+    settings.supplies("graph", setting);
   settings.optional_object(
       "watch", watch.on, "One user whose delivery lag is reported in the metrics feed.watched.",
       [this](Fields& own) {

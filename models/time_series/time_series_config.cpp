@@ -84,6 +84,13 @@ namespace {
 constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
                                                    std::chrono::hours{24 * 3650}};
 
+bool sets_window(const PointsPreset& preset) {
+  TimeSeriesConfig config;
+  config.window = Duration{0};
+  preset.apply(config);
+  return config.window > Duration{0};
+}
+
 }  // namespace
 
 // The preset must come first, since it sets the defaults of the other settings. describe() runs
@@ -97,6 +104,8 @@ void TimeSeriesConfig::describe(Fields& settings) {
       "preset", preset, time_series_preset_options(),
       "Defaults of a real time-series database; other settings in this section override them.");
   if (preset != before && preset != 0) time_series_presets()[preset - 1].apply(*this);
+  if (preset != 0 && sets_window(time_series_presets()[preset - 1]))
+    settings.supplies("preset", "/time_series/window");
   describe_partition_settings(settings);
   describe_query_settings(settings);
   describe_maintenance_settings(settings);

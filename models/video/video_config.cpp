@@ -54,6 +54,8 @@ void VideoConfig::describe(Fields& settings) {
       "catalog", catalogue.on,
       "Your own video catalog, from a file. /workload/keys then has no effect.",
       [this](Fields& own) { own.add(catalogue); });
+  for (const char* setting : {"/workload/keys/count", "/workload/keys/distribution"})
+    settings.supplies("catalog", setting);
   settings.optional_object(
       "rising", rising.on, "A previously unknown creator who goes viral.", [this](Fields& r) {
         r.start_time("at", rising.at, "Start of the ramp-up.");

@@ -43,7 +43,9 @@ ConfigFile config_of_cell(const PageJson& cell) {
       .workload_parts = built_in_workload_parts(),
       .make_workload = &make_built_in_workload_factory};
   const ProblemFile& file = problem_file_named(cell.at("problem"));
-  ConfigOverrides overrides{.set = cell.value("set", std::vector<std::string>{}), .built_in = true};
+  ConfigOverrides overrides{.set = cell.value("set", std::vector<std::string>{}),
+                            .built_in = true,
+                            .is_design_problem = true};
   overrides.set.push_back(fmt::format("{}=[{}]", kSelectedDesigns, json_text(cell.at("design"))));
   overrides.set.push_back(
       fmt::format("{}=[{}]", kSelectedChallenges, json_text(cell.at("challenge"))));

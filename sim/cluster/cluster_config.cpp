@@ -100,6 +100,7 @@ void NodeConfig::describe(Fields& f) {
            "Database preset: supplies the default service times for ./service. Naming one also "
            "selects the product's contention, failover timeouts and read fan-out.");
   if (database != before) apply_database_preset(database);
+  f.supplies("database", "/cluster/node/service");
   if (f.sets("database")) {
     product = &database_presets()[database].behavior;
     contention.kind = product->contention;

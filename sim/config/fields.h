@@ -309,6 +309,12 @@ class Fields : public Objections {
   virtual void role(SettingRole /*role*/, std::initializer_list<std::string_view> /*field_names*/) {
   }
 
+  /// Reports that the field, such as a preset or a file, gives a value to the setting at a JSON
+  /// pointer. If the config sets the field, a built-in problem's value for that setting yields.
+  virtual void supplies(std::string_view field_name, std::string_view setting_pointer) {
+    static_cast<void>(field_name);
+    static_cast<void>(setting_pointer);
+  }
   /// Whether the config being read sets the field explicitly, so that other defaults can depend on
   /// it. False for visitors that read no config.
   virtual bool sets(std::string_view field_name) const {

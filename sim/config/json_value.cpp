@@ -132,11 +132,13 @@ JsonValue JsonValue::of_bool(bool value) {
   return v;
 }
 
-void JsonValue::copy_location_from(const JsonValue& source) {
-  line = source.line;
-  origin = source.origin;
-  file = source.file;
-  layer = source.layer;
+void JsonValue::copy_location_from(const JsonValue& other) {
+  line = other.line;
+  origin = other.origin;
+  file = other.file;
+  layer = other.layer;
+  source = other.source;
+  is_assumed = other.is_assumed;
 }
 
 double JsonValue::number() const { return std::strtod(text.c_str(), nullptr); }

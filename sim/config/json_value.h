@@ -12,6 +12,8 @@
 
 namespace shardsim {
 
+enum class ValueSource : std::int8_t;
+
 /// A JSON value with its source location (line or command-line option). Numbers are stored as text,
 /// so that nothing is rounded before the range check.
 struct JsonValue {
@@ -28,21 +30,22 @@ struct JsonValue {
   std::string comment{};  ///< written by format_config(); the parser drops comments
   /// The extended file that `line` refers to; null for the config's own.
   std::shared_ptr<const std::string> file{};
-  /// 0 for the config's own values, -1 for those of the config that it extends, and so on. Positive
-  /// for the changes of a challenge.
+  /// 0 for the config's own values, -1 for those of the config that it extends, and so on.
   int layer{};
+  ValueSource source{};  ///< internal; see value_origin.h
+  bool is_assumed{};     ///< internal: the user has not stated the value
 
   static JsonValue of_string(std::string text);
   static JsonValue of_number(std::string text);
   static JsonValue of_bool(bool value);
   static JsonValue of_object() { return {.kind = Kind::object}; }
-  /// An empty object with the source location of `source`, so that errors have a line number.
-  static JsonValue of_object_at(const JsonValue& source) {
+  /// An empty object with the source location of `other`, so that errors have a line number.
+  static JsonValue of_object_at(const JsonValue& other) {
     JsonValue object = of_object();
-    object.copy_location_from(source);
+    object.copy_location_from(other);
     return object;
   }
-  void copy_location_from(const JsonValue& source);
+  void copy_location_from(const JsonValue& other);
 
   bool is_null() const { return kind == Kind::null; }
   bool is_bool() const { return kind == Kind::boolean; }

@@ -88,6 +88,10 @@ class JsonSettingsReader final : public Fields {
     }
   }
 
+  void supplies(std::string_view field_name, std::string_view setting_pointer) override {
+    if (sets(field_name))
+      report_.supplied.push_back({std::string{setting_pointer}, json_pointer_of_field(field_name)});
+  }
   bool sets(std::string_view field_name) const override {
     return object_.find(field_name) != nullptr;
   }

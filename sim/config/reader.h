@@ -17,12 +17,19 @@ struct ResolvedValue {
   std::string origin;  ///< "default", "file:line" or "--set"
 };
 
+/// See Fields::supplies(). Both members are JSON pointers.
+struct SuppliedSetting {
+  std::string setting;
+  std::string by;
+};
+
 /// The errors, warnings and resolved values from reading a config.
 struct ReadReport {
   std::vector<Problem> errors;  ///< config errors, in field declaration order
   /// Warnings about settings that are set but have no effect, each with the reason.
   std::vector<Problem> without_effect;
   std::vector<ResolvedValue> values;
+  std::vector<SuppliedSetting> supplied{};
 };
 
 /// Reads the object `root` into the structs that `describe` declares. Collects all errors; an

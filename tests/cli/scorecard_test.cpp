@@ -236,5 +236,21 @@ TEST_F(ScorecardCommand, MaxThroughputIsLeftToCapacity) {
   EXPECT_TRUE(has_printed(said, "shardsim capacity"));
 }
 
+TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
+  const Spoken said = run_with({"--design", "jump", "--set", "keys=5M", "--set", "throttle=26MB/s",
+                                "--set", R"(/challenges/join/events=[{"remove": [5]}])", "--json"});
+  const auto card = nlohmann::json::parse(said.out)["scorecards"][0];
+  const auto& cells = card["designs"][0]["cells"];
+  // The leaving node sends 25,400 records/s at 30 us, beside 10% for its requests.
+  EXPECT_GT(cells[1]["utilization"], 0.8);
+  EXPECT_EQ(cells[1]["streaming"], true);
+  EXPECT_EQ(card["result"], "recommended");
+  EXPECT_EQ(card["designs"][0]["headroom"], 1 - cells[0]["utilization"].get<double>());
+}
+
+TEST_F(ScorecardCommand, LimitOnRunsCountsDesignsAndChallenges) {
+  EXPECT_TRUE(has_printed(say({"run", "kv_store", "--seeds", "10000"}), "makes 600000 runs"));
+}
+
 }  // namespace
 }  // namespace shardsim

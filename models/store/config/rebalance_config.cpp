@@ -129,10 +129,12 @@ std::string_view RebalanceConfig::balance_metric_name() const {
 void RebalanceConfig::describe(Fields& settings) {
   settings.size_per_second(
       "throttle", throttle,
-      "Max bytes per second that each node sends to rebalance or rebuild, for all tables together.",
+      "Max bytes per second that each node sends to rebalance or rebuild, for all tables together. "
+      "\"4MB/s/core\" follows /cluster/node/cores.",
       {Bytes{1}, Bytes{INT64_MAX}});
   settings.size_per_second("receive_throttle", receive_throttle,
-                           "Max bytes per second that each node receives likewise; 0: no limit.",
+                           "Max bytes per second that each node receives likewise; 0: no limit; "
+                           "\"same\": as ./throttle.",
                            {Bytes{0}, Bytes{INT64_MAX}});
   settings.field("batch", batch,
                  "Records per call of a tool that waits for each call, as redis-cli does. A call "

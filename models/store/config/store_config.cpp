@@ -116,6 +116,8 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
           inner.objection("file", "no file is named; give one, such as \"shards.csv\"");
         }
       });
+  for (const char* setting : {"/cluster/nodes", "/store/replication"})
+    settings.supplies("shards", setting);
   if (shards.on && !shards.file.empty() && defaults_path_ != shards.path()) {
     defaults_path_ = shards.path();  // later passes must keep the user's values
     try {

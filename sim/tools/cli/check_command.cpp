@@ -7,6 +7,7 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/sweep/config_check.h"
 
@@ -47,6 +48,9 @@ ConfigCheck check_config_argument(const Session& session, const CheckArguments& 
     ConfigFile config =
         load_config(resolve_config_path(file, &session.terminal), overrides, session.registries);
     check_config(config, check);
+    for (const Problem& note : config.resolution->notes) {
+      if (arguments.resolved) check.findings.push_back({note});
+    }
     if (arguments.resolved && !arguments.json)
       print_document(session, resolved_settings_document(config));
   } catch (const UsageError& e) {

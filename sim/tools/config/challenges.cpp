@@ -14,11 +14,6 @@ namespace {
 
 constexpr const char* kStoredChallengeChanges = "/challenge/changes";
 
-void give_changes_precedence(NamedChallenge& challenge) {
-  for (auto& change : challenge.changes)
-    for_each_json_value(change.second, [](JsonValue& value) { value.layer = 1; });
-}
-
 /// Why a challenge cannot set a setting; empty if it can.
 std::string why_no_challenge_sets(const std::string& setting, const SettingRoles& roles) {
   if (setting == kPointName || setting == kChallengeName) return "its key is its name";
@@ -48,7 +43,7 @@ std::vector<NamedChallenge> read_challenges(const JsonValue& challenges, const J
     challenge.name = name;
     const std::string at = "/challenges/" + escape_pointer_segment(name);
     SweepValues values;
-    add_challenge_values(object, config, known, values);
+    replace_setting_values(values, settings_of_challenge(object, config, known));
     drop_sections_already_on(values, config);
     for (const auto& [setting, value] : values) {
       if (!known.check(setting, value, at, errors)) continue;
@@ -59,7 +54,6 @@ std::vector<NamedChallenge> read_challenges(const JsonValue& challenges, const J
       (is_within(setting, "/challenge") ? challenge.section : challenge.changes)
           .emplace_back(setting, value);
     }
-    give_changes_precedence(challenge);
   }
   return all;
 }
@@ -89,7 +83,7 @@ void write_challenge_section(JsonValue& config, const NamedChallenge& challenge,
   }
   for (const auto& [setting, value] : values) {
     const JsonValue* own = value_at(config, setting);
-    if (own == nullptr || own->origin.empty() || own->is_array())
+    if (own == nullptr || !is_from_option(*own) || own->is_array())
       set_value(config, setting, value_after_change(config, setting, value));
   }
   if (!challenge.name.empty())
@@ -106,9 +100,7 @@ void store_challenge_changes(JsonValue& given, const NamedChallenge& challenge) 
 std::optional<NamedChallenge> take_stored_challenge(JsonValue& config) {
   std::optional<JsonValue> changes = take_setting_from_config(config, kStoredChallengeChanges);
   if (!changes) return {};
-  NamedChallenge challenge{.changes = std::move(changes->members)};
-  give_changes_precedence(challenge);
-  return challenge;
+  return NamedChallenge{.changes = std::move(changes->members)};
 }
 
 }  // namespace shardsim

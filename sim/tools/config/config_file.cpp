@@ -14,9 +14,11 @@
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/config_text.h"
 #include "sim/tools/config/extended_files.h"
+#include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/given_settings.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/config/stored_origins.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/result_members.h"
@@ -238,7 +240,8 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   config.folder = own_folder.string();
   const bool is_result = is_result_json(text);
   if (!is_result) inline_extended_files(root, file);
-  const ConfigOverrides overrides =
+  if (options.is_design_problem) mark_all_settings_as_assumed(root);
+  ConfigOverrides overrides =
       with_full_setting_names(options, is_result ? *root.find("config") : root);
   config.overridden = overrides.changes_settings() || overrides.seed;
   JsonValue given;
@@ -266,9 +269,9 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
         name == nullptr ? "NAME" : name->text));
   }
   apply_setting_renames(root, file);
+  locate_files_of_options(overrides, config.folder);
   std::optional<JsonValue> as_given;
-  if (overrides.changes_settings())
-    as_given = config_of_given_settings(given, root, overrides, config);
+  if (overrides.changes_settings()) as_given = config_of_given_settings(given, root, config);
   if (as_given) root = *as_given;
   set_default_config_name(file, root);
   config.text = compact_json_text(without_expectations_and_answer(root, overrides));
@@ -295,7 +298,10 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
 
 ConfigFile load_config(const std::string& path, const ConfigOverrides& overrides,
                        const Registries& registries) {
-  return config_from_text(read_config_text(path), path, overrides, registries);
+  const std::string text = read_config_text(path);
+  ConfigOverrides options = overrides;
+  options.is_design_problem = is_built_in_config_of_problem(path, text);
+  return config_from_text(text, path, options, registries);
 }
 
 }  // namespace shardsim

@@ -18,6 +18,8 @@
 
 namespace shardsim {
 
+struct Resolution;
+
 /// One run of a config. Its own config has no TopSettings, and its shorthands are expanded.
 struct Point {
   JsonValue config;
@@ -96,6 +98,7 @@ struct ConfigFile {
   std::vector<std::string> omitted_designs{};
   std::vector<std::string> columns{};  ///< the settings of `sweep.columns`
   ProblemNotes notes{};
+  std::shared_ptr<const Resolution> resolution{};  ///< internal; may be null
 
   /// Reads the scenario of a sweep point. Thread-safe.
   Scenario scenario(std::size_t point) const;

@@ -12,7 +12,6 @@
 
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
-#include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/advisor_hooks.h"
@@ -27,6 +26,7 @@
 #include "sim/tools/config/pinned_designs.h"
 #include "sim/tools/config/point_selection.h"
 #include "sim/tools/config/problem_fit.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/sweep_alternatives.h"
@@ -57,10 +57,11 @@ class ConfigReader {
         overrides_(override_values(overrides, errors)),
         errors_{config.file, errors} {}
 
-  void read(JsonValue root) {
-    root = merge_extended_configs(std::move(root), known_, errors_);
-    for (const auto& [pointer, value] : overrides_) set_setting(root, pointer, value);
-    drop_null_designs_and_challenges(root);
+  void read(JsonValue written_config) {
+    for (auto& [pointer, value] : overrides_) known_.respell(value, pointer);
+    merged_ = resolver_.merge(std::move(written_config), overrides_, config_.without_effect);
+    config_.resolution = resolution_;
+    JsonValue& root = merged_.config;
     const JsonValue top_object = extract_top_level_settings(root);
     const auto top = settings_in<TopSettings>(top_object);
     read_plain_top_settings(top, config_, errors_);
@@ -68,9 +69,9 @@ class ConfigReader {
     PointSelector selector{top.select, config_, errors_};
     std::vector<SweepValues> combinations = read_combinations(top, root, selector);
     read_metric_top_settings(top, config_, errors_);
-    for (SweepValues& values : combinations) drop_unknown_settings(values);
+    for (SweepValues& values : combinations) keep_known_settings(values);
     SweepValues alternatives = alternative_setting_values_of_sweep(top.sweep);
-    drop_unknown_settings(alternatives);
+    keep_known_settings(alternatives);
     const bool names_are_valid = errors_.list.size() == earlier_errors;
     const bool plugins_added =
         options_.add_plugins &&
@@ -87,18 +88,24 @@ class ConfigReader {
     const std::vector<SweepValues> written =
         pins_.empty() ? std::vector<SweepValues>{} : combinations;
     apply_pins_to_named_designs(pins_, combinations, config_.without_effect);
-    label_points_with_unswept_values(root, alternatives, combinations, config_);
-    for (const SweepValues& values : combinations) add_sweep_point(root, values);
+    if (!alternatives.empty()) {
+      StatedSettings unswept = merged_;
+      resolver_.apply_sweep_point(unswept, {});
+      label_points_with_unswept_values(unswept.config, alternatives, combinations, config_);
+    }
+    for (const SweepValues& values : combinations) add_sweep_point(values);
     for (const auto& [setting, value] : alternatives) {
       for (const SweepValues& values :
            sweep_points_with_setting_replaced(combinations, setting, value))
-        add_sweep_point(root, values, {{setting, value}});
+        add_sweep_point(values, {{setting, value}});
     }
     fit_.finish(errors_.list);
     if (config_.points.empty() && !errors_.list.empty()) return;
     warn_of_idle_planner_plugins(config_);
     reject_unused_lab_section(root);
-    unused_.append_warnings(config_.resolved || selects_points_, config_.without_effect);
+    for (Problem& p : unused_.problems(selects_points_))
+      (p.kind == Problem::Kind::note ? resolution_->notes : config_.without_effect)
+          .push_back(std::move(p));
     if (!names_are_valid) return;
     selector.select_displayed_designs();
     for (std::size_t i = 0; i < config_.points.size(); i += config_.replications)
@@ -129,20 +136,6 @@ class ConfigReader {
                                       source_location(value)});
   }
 
-  /// Sets a value in a config. An error is attributed to the setting `section`.
-  void set_setting(JsonValue& config, const std::string& pointer, const JsonValue& value,
-                   const std::string& section = {}) {
-    try {
-      if (const std::string axis = setting_of_grid_axis(pointer); !axis.empty())
-        drop_other_forms_of_grid_axis(config, axis);
-      convert_to_form_of_setting(config, pointer, config_);
-      known_.set(config, pointer, value);
-      apply_setting_renames(config, config_.file);
-    } catch (const UsageError& e) {
-      errors_.add(value, section, e.what());
-    }
-  }
-
   /// Leaves only the settings of a run in `root`, and returns those of TopSettings. The error for
   /// an unknown key suggests the most similar one.
   JsonValue extract_top_level_settings(JsonValue& root) {
@@ -168,6 +161,8 @@ class ConfigReader {
                                              PointSelector& selector) {
     if (top.extends != nullptr)
       errors_.add(*top.extends, "/extends", "only a config file can extend another");
+    if (top.origins != nullptr)
+      errors_.add(*top.origins, "/origins", "only stored configs have it");
     selects_points_ = top.select != nullptr || std::ranges::any_of(overrides_, [](const auto& v) {
                         return v.first == "/design" || is_within(v.first, "/designs") ||
                                is_within(v.first, "/challenges");
@@ -182,10 +177,8 @@ class ConfigReader {
     if (auto stored = take_stored_challenge(root); stored && challenges_.empty())
       challenges_.push_back(std::move(*stored));
     selector.choose_design(top);
-    if (top.sweep != nullptr) {
-      check_sweep_size(*top.sweep, top.designs && !top.design ? top.designs->members.size() : 1);
-      read_columns(top.sweep->find("columns"));
-    }
+    check_run_count(top);
+    if (top.sweep != nullptr) read_columns(top.sweep->find("columns"));
     DesignedSweep sweep = apply_designs(sweep_points(top.sweep, config_.file, errors_.list), top,
                                         root, config_.columns, known_, errors_);
     unrecorded_ = std::move(sweep.unrecorded);
@@ -198,7 +191,6 @@ class ConfigReader {
            "--set design=NAME sweeps one design", config_.file});
     }
     config_.swept = top.sweep || top.challenges || compares_designs_ || config_.replications > 1;
-    warn_of_settings_that_inherited_points_replace(root, sweep.combinations, config_);
     selector.select_named_designs(sweep.combinations);
     return std::move(sweep.combinations);
   }
@@ -229,19 +221,28 @@ class ConfigReader {
   }
 
   /// Refuses a very large sweep at once, because merely reading its points would take minutes.
-  void check_sweep_size(const JsonValue& sweep, std::size_t designs) {
+  void check_run_count(const TopSettings& top) {
     constexpr double kMaxRuns = 100'000;
     const auto at_least_one = [](std::size_t n) { return std::max(1.0, static_cast<double>(n)); };
-    const double runs = sweep_size(sweep) * at_least_one(designs) *
-                        at_least_one(challenges_.size()) * config_.replications;
+    std::size_t designs = top.designs && !top.design ? top.designs->members.size() : 1;
+    if (selects_designs_) designs = std::min(designs, top.select->find("designs")->elements.size());
+    const double runs = (top.sweep != nullptr ? sweep_size(*top.sweep) : 1) *
+                        at_least_one(designs) * at_least_one(challenges_.size()) *
+                        config_.replications;
     if (options_.any_size || runs <= kMaxRuns) return;
-    errors_.add(sweep, "/sweep", fmt::format("makes {:.0f} runs", runs),
-                "sweep fewer values, or --yes runs them");
+    const std::string what = fmt::format("makes {:.0f} runs", runs);
+    if (top.sweep != nullptr) {
+      errors_.add(*top.sweep, "/sweep", what, "sweep fewer values, or --yes runs them");
+    } else {
+      errors_.add({}, "", what, "use fewer seeds, designs or challenges, or --yes runs them");
+    }
     throw UsageError(errors_.list);
   }
 
-  /// Removes the values of unknown settings from `values`, with one error per setting.
-  void drop_unknown_settings(SweepValues& values) {
+  /// Removes the values of unknown settings from `values`, with one error per setting, and respells
+  /// the others.
+  void keep_known_settings(SweepValues& values) {
+    for (auto& [pointer, value] : values) known_.respell(value, pointer);
     std::erase_if(values, [&](const auto& value) {
       const auto [entry, is_new] = setting_exists_.try_emplace(value.first);
       if (is_new) entry->second = known_.check(value.first, value.second, "/sweep", errors_);
@@ -259,7 +260,7 @@ class ConfigReader {
       for (const SweepValues& values : combinations) {
         const auto swept = std::ranges::find_if(values, overlaps);
         if (swept == values.end() && std::ranges::none_of(values, linked)) continue;
-        if (swept != values.end() && !swept->second.origin.empty()) {
+        if (swept != values.end() && is_from_option(swept->second)) {
           errors_.add(override_value.second, pointer, swept->second.origin + " also sweeps it",
                       "keep only one");
         }
@@ -272,13 +273,10 @@ class ConfigReader {
   /// Adds the points of one combination of the sweep: one, or one for each plan of a search.
   /// `alternative` is the value from `also` that it has, if any; the command line cannot override
   /// it.
-  void add_sweep_point(const JsonValue& root, const SweepValues& values,
-                       const SweepValues& alternative = {}) {
-    JsonValue config = root;
-    for (const auto& [pointer, value] : values) set_setting(config, pointer, value, "/sweep");
-    for (const auto& [pointer, value] : pins_) set_setting(config, pointer, value);
-    for (const auto& [pointer, value] : alternative) set_setting(config, pointer, value, "/sweep");
-    if (alternative.empty() && !fit_.admit_design(config, values, selects_designs_)) return;
+  void add_sweep_point(const SweepValues& values, const SweepValues& alternative = {}) {
+    StatedSettings given = merged_;
+    resolver_.apply_sweep_point(given, values, pins_, alternative);
+    if (alternative.empty() && !fit_.admit_design(given.config, values, selects_designs_)) return;
     Selection selection;
     for (const auto& swept : values) {
       if (unrecorded_.contains(swept.first)) continue;
@@ -287,19 +285,18 @@ class ConfigReader {
       };
       const bool is_as_written = pins_.empty() || (is_short_form(swept.first, swept.second) &&
                                                    std::ranges::none_of(pins_, changes_it));
-      const JsonValue* now = is_as_written ? &swept.second : value_at(config, swept.first);
+      const JsonValue* now = is_as_written ? &swept.second : value_at(given.config, swept.first);
       if (now != nullptr) selection.emplace_back(swept.first, compact_json_text(*now));
     }
-    JsonValue given = config;
-    for (const std::string& overridden : expand_shorthands(config, values, config_, errors_.list)) {
-      take_setting_from_config(given, overridden);
+    resolver_.apply_trial(given, options_.trial);
+    JsonValue config = resolver_.expand(given);
+    if (config_.first == nullptr) resolution_->first = given;
+    if (!pins_.empty()) {
       std::erase_if(selection, [&](const auto& swept) {
         const JsonValue* now = value_at(config, swept.first);
-        return !pins_.empty() && is_within(swept.first, overridden) &&
+        return value_at(given.config, swept.first) == nullptr &&
                (now == nullptr || !now->is_number());
       });
-    }
-    if (!pins_.empty()) {
       // Combinations that differ only in overridden settings are duplicates and run once.
       if (!seen_.insert(compact_json_text(config)).second) return;
       for (auto& [pointer, text] : selection) {  // a pinned shorthand overrides swept numbers
@@ -310,12 +307,12 @@ class ConfigReader {
     const std::vector<PlanChoice> plans = plans_->resolve(config, selection);
     if (plans.empty()) {
       plans_->name_written_plan(selection);
-      return add_point_per_challenge(root, {std::move(config), std::move(selection)},
-                                     std::move(given), values);
+      return add_point_per_challenge({std::move(config), std::move(selection)}, std::move(given),
+                                     values);
     }
     compares_designs_ = config_.swept = true;
     for (const PlanChoice& plan : plans)
-      add_point_per_challenge(root, point_with_plan(config, selection, plan), given, values);
+      add_point_per_challenge(point_with_plan(config, selection, plan), given, values);
   }
 
   static Point point_with_plan(JsonValue config, Selection selection, const PlanChoice& plan) {
@@ -331,25 +328,23 @@ class ConfigReader {
     return {std::move(config), std::move(selection)};
   }
 
-  /// `given` is the config of `plain` before its shorthands were expanded.
-  void add_point_per_challenge(const JsonValue& root, Point plain, JsonValue given,
-                               const SweepValues& swept) {
+  /// `given` has the settings of `plain` before their expansion.
+  void add_point_per_challenge(Point plain, StatedSettings given, const SweepValues& swept) {
     // A plan counts as given, so that a change of the result does not start another search.
     if (const JsonValue* plan = value_at(plain.config, kPlanSetting))
-      set_value(given, kPlanSetting, *plan);
+      set_value(given.config, kPlanSetting, *plan);
     if (challenges_.empty())
-      return add_point(root, std::move(plain), given_settings_json(given, swept));
+      return add_point(std::move(plain), given_settings_json(given.config, swept),
+                       given.overridden);
     for (const NamedChallenge& challenge : challenges_) {
       const std::size_t earlier_errors = errors_.list.size();
-      JsonValue own = given;
+      JsonValue own = given.config;
       write_challenge_section(own, challenge, slo_);
-      Point point{.config = own,
+      StatedSettings changed{own, given.overridden};
+      resolver_.apply_challenge(changed, challenge);
+      Point point{.config = resolver_.expand(changed),
                   .values = with_challenge_name(plain.values, challenge.name),
                   .challenge = challenge.name};
-      warn_of_options_that_challenge_replaces(own, challenge, config_);
-      for (const auto& [setting, change] : challenge.changes)
-        set_setting(point.config, setting, value_after_change(point.config, setting, change));
-      expand_shorthands(point.config, swept, config_, errors_.list);
       for (const std::string_view of_plan : {kPointName, std::string_view{kSqlSetting}}) {
         if (const JsonValue* value = value_at(plain.config, of_plan))
           set_value(point.config, of_plan, *value);
@@ -359,7 +354,7 @@ class ConfigReader {
         if (std::isnormal(factor)) point.challenge_rate_factor = factor;
       }
       store_challenge_changes(own, challenge);
-      add_point(root, std::move(point), given_settings_json(own, swept));
+      add_point(std::move(point), given_settings_json(own, swept), changed.overridden);
       name_challenge_in_errors(errors_.list, earlier_errors, challenge, challenges_);
     }
   }
@@ -374,7 +369,7 @@ class ConfigReader {
   }
 
   /// Reads and checks the config of one point, and adds its replications.
-  void add_point(const JsonValue& root, Point point, std::string given) {
+  void add_point(Point point, std::string given, const OverriddenValues& overridden) {
     JsonValue& config = point.config;
     ReadScenario reading =
         read_scenario(config, config_.file, config_.folder, registries_, &known_.hints());
@@ -389,7 +384,7 @@ class ConfigReader {
     suggest_plugin_options(report.errors, config, registries_,
                            config_.resolved || config_.file.ends_with("summary.json"));
     errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());
-    unused_.add(config, point.challenge, report.without_effect);
+    unused_.add(point, report.without_effect, overridden);
     if (report.errors.empty()) {
       for (Problem& p : scenario.validation_errors()) {
         errors_.list.push_back(with_source_location(std::move(p), config, config_.file));
@@ -421,7 +416,7 @@ class ConfigReader {
     for (std::uint32_t r = 0; r < config_.replications; ++r)
       config_.points.push_back(replicated(first, r));
     if (config_.first == nullptr) {
-      const JsonValue* name = root.find("name");
+      const JsonValue* name = merged_.config.find("name");
       config_.name = name == nullptr ? scenario.name : name->text;
       if (!may_be_outdated_question(scenario.question)) config_.question = scenario.question;
       if (scenario.challenge.on) config_.replications_given = true;
@@ -545,7 +540,7 @@ class ConfigReader {
   void validate_ranking_metric(const JsonValue& value) {
     const std::string metric = column_metric(config_.rank_by);
     // A built-in scenario's metric may no longer exist after --set; the default ranking applies.
-    if (options_.built_in && options_.changes_settings() && value.origin.empty() &&
+    if (options_.built_in && options_.changes_settings() && !is_from_option(value) &&
         !metrics_.validate(metric).empty()) {
       return config_.rank_by.clear();
     }
@@ -570,6 +565,9 @@ class ConfigReader {
   /// Command-line overrides of swept settings. They take precedence at every sweep point.
   SweepValues pins_;
   ConfigErrors errors_;
+  SettingResolver resolver_{config_, known_, errors_};
+  StatedSettings merged_;  ///< what all points have in common
+  std::shared_ptr<Resolution> resolution_{std::make_shared<Resolution>()};
   std::unique_ptr<advisor::PlanExpander> plans_{advisor::make_plan_expander(config_, errors_.list)};
   bool compares_designs_{};           ///< the points are all `designs`, or the plans of a search
   bool selects_points_{};             ///< some designs or challenges of the config may not run
@@ -585,7 +583,7 @@ class ConfigReader {
   bool has_study_{};
   std::vector<Selection> selections_;  ///< the swept values of each point, without replications
   std::set<std::string> seen_;         ///< the configs of the points so far, to find duplicates
-  UnusedSettings unused_;
+  UnusedSettings unused_{config_};
 };
 
 }  // namespace

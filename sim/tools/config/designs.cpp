@@ -24,7 +24,7 @@ class DesignExpander {
   void read(const JsonValue* designs, const JsonValue& config, const KnownSettings& known) {
     for (const auto& [name, object] : named_objects_of(designs, "/designs", errors_)) {
       Design design{with_source_location_of(JsonValue::of_string(name), object), {}};
-      add_design_values(object, config, design.values);
+      replace_setting_values(design.values, settings_of_design(object, config));
       drop_sections_already_on(design.values, config);
       const std::string at = "/designs/" + escape_pointer_segment(name);
       std::erase_if(design.values, [&](const auto& v) {
@@ -78,7 +78,7 @@ class DesignExpander {
     for (const SweepValues& own : combinations) {
       for (const auto& swept : own) {
         const auto sets_it = [&](const Design& design) { return design.sets(swept.first); };
-        if (!swept.second.origin.empty() && std::ranges::any_of(designs_, sets_it))
+        if (is_from_option(swept.second) && std::ranges::any_of(designs_, sets_it))
           return swept.first;
       }
     }
@@ -120,7 +120,7 @@ class DesignExpander {
   void add_with_named_design(SweepValues own, const JsonValue* only) {
     const JsonValue* swept = find_swept_value(own, kDesignOfPoint);
     const bool is_swept = swept != nullptr;
-    if (is_swept && only != nullptr && !only->origin.empty()) {
+    if (is_swept && only != nullptr && is_from_option(*only)) {
       errors_.add(*only, kDesignOfPoint, "the points of the sweep name their designs",
                   "--design selects among them");
     }
@@ -138,7 +138,7 @@ class DesignExpander {
   /// Writes a value that has no column of its own into the design's value that has one.
   bool write_into_column(SweepValues& values, const std::string& setting,
                          const JsonValue& value) const {
-    if (is_column(setting) || !value.origin.empty()) return false;
+    if (is_column(setting) || is_from_option(value)) return false;
     for (auto& [column, whole] : values) {
       if (!is_column(column) || !is_within(setting, column)) continue;
       const std::string inner = setting.substr(column.size());

@@ -3,30 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "sim/tools/config/workload_shorthands.h"
 
 namespace shardsim {
-
-namespace {
-
-bool has_part_from_command_line(const JsonValue& value) {
-  return !value.origin.empty() || std::ranges::any_of(value.elements, has_part_from_command_line) ||
-         std::ranges::any_of(value.members, has_part_from_command_line,
-                             &SweepValues::value_type::second);
-}
-
-/// Sections only hold values, so their own layers do not count.
-int highest_layer_of(const JsonValue& value) {
-  if (value.members.empty()) return value.layer;
-  int layer = std::numeric_limits<int>::min();
-  for (const auto& member : value.members) layer = std::max(layer, highest_layer_of(member.second));
-  return layer;
-}
-
-}  // namespace
 
 std::optional<JsonValue> take_setting_from_config(JsonValue& config, std::string_view pointer) {
   const JsonValue* found = value_at(config, pointer);
@@ -46,13 +27,13 @@ JsonValue with_source_location_of(JsonValue value, const JsonValue& source) {
   return value;
 }
 
-ExpandingPoint::ExpandingPoint(JsonValue& point, const JsonValue& written, const SweepValues& swept,
-                               const ConfigFile& config, std::vector<Problem>& errors)
+ExpandingPoint::ExpandingPoint(JsonValue& point, const JsonValue& written, const ConfigFile& config,
+                               std::vector<Problem>& errors, OverriddenValues& overridden)
     : point_(point),
       written_(written),
-      swept_(swept),
       config_(config),
       errors_(errors),
+      overridden_(overridden),
       read_(read_scenario(point, config.file, config.folder, *config.registries)) {}
 
 const JsonValue* ExpandingPoint::find(std::string_view setting) const {
@@ -66,23 +47,24 @@ JsonValue ExpandingPoint::resolved(std::string_view setting) const {
   return found == read_.report.values.end() ? JsonValue{} : parse_json(found->value, file());
 }
 
-ExpandingPoint::Source ExpandingPoint::source(std::string_view setting) const {
-  const int layer = highest_layer_of(*find(setting));
-  if (layer > 0) return Source::challenge;
-  if (has_part_from_command_line(*find(setting))) return Source::command_line;
-  const auto sets_it = [&](const auto& swept) { return settings_overlap(setting, swept.first); };
-  return std::ranges::any_of(swept_, sets_it) ? Source::sweep : Source{layer};
-}
-
 bool ExpandingPoint::displace(std::string_view shorthand, std::string_view setting) {
   if (find(setting) == nullptr) return true;
-  const Source own = source(shorthand);
-  const Source other = source(setting);
-  // Searches set the rate, whatever else the command line has.
-  if (own == other && (own != Source::command_line || setting != kRateTarget))
+  const ValueOrigin own = origin(shorthand);
+  if (own > origin(setting)) {
+    record_loss(setting, shorthand);
+    remove(setting);
+    return true;
+  }
+  if (own == origin(setting) && (own.source != ValueSource::command_line || setting != kRateTarget))
     add_error(shorthand, fmt::format("conflicts with {}", setting), "keep only one");
-  if (own > other) remove(setting);
-  return own > other;
+  record_loss(shorthand, setting, setting);
+  return false;
+}
+
+void ExpandingPoint::record_loss(std::string_view setting, std::string_view winner,
+                                 std::string_view target) {
+  overridden_.push_back({std::string{setting}, *find(setting), std::string{winner}, *find(winner),
+                         std::string{target}, origin(setting) > origin(winner)});
 }
 
 void ExpandingPoint::remove(std::string_view setting) {
@@ -93,7 +75,8 @@ void ExpandingPoint::remove(std::string_view setting) {
 void ExpandingPoint::assign(std::string_view shorthand, std::string_view target, JsonValue value) {
   try {
     set_value(point_, target,
-              with_source_location_of(std::move(value), *value_at(written_, shorthand)));
+              with_source_location_of(std::move(value),
+                                      deciding_part_of(*value_at(written_, shorthand))));
   } catch (const UsageError&) {  // a section is not an object, which the reader reports
   }
 }

@@ -1,12 +1,13 @@
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "sim/config/value_origin.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/config/overridden_values.h"
 
 namespace shardsim {
 
@@ -19,14 +20,10 @@ JsonValue with_source_location_of(JsonValue value, const JsonValue& source);
 /// The config of one point while its shorthands are replaced by the settings that they stand for.
 class ExpandingPoint {
  public:
-  /// Where a value comes from, in ascending precedence. Extended configs lie below `file`, by their
-  /// JsonValue::layer.
-  enum class Source : std::int32_t { file, sweep, command_line, challenge };
-
   /// `point` is `written` without its shorthands. Errors in it are ignored, because the caller
   /// reads it again after the expansion.
-  ExpandingPoint(JsonValue& point, const JsonValue& written, const SweepValues& swept,
-                 const ConfigFile& config, std::vector<Problem>& errors);
+  ExpandingPoint(JsonValue& point, const JsonValue& written, const ConfigFile& config,
+                 std::vector<Problem>& errors, OverriddenValues& overridden);
 
   const std::string& file() const { return config_.file; }
   /// The scenario before the expansion.
@@ -35,12 +32,14 @@ class ExpandingPoint {
   const JsonValue* find(std::string_view setting) const;
   /// The value of a setting before the expansion, or its default; null if it does not apply.
   JsonValue resolved(std::string_view setting) const;
-  /// The highest source of any part of a setting that has a value.
-  Source source(std::string_view setting) const;
+  /// The setting must have a value.
+  ValueOrigin origin(std::string_view setting) const { return origin_of(*find(setting)); }
 
   /// Whether `shorthand` takes precedence over `setting`, whose value it then removes. Values for
-  /// both from one source are an error, except that a rate on the command line wins.
+  /// both of one origin are an error, except that a rate on the command line wins.
   bool displace(std::string_view shorthand, std::string_view setting);
+  /// Records that `setting` has lost to `winner`; see OverriddenValue.
+  void record_loss(std::string_view setting, std::string_view winner, std::string_view target = {});
   /// Removes a value that has no effect.
   void remove(std::string_view setting);
   /// Removes a value that the expanded settings express.
@@ -58,9 +57,9 @@ class ExpandingPoint {
  private:
   JsonValue& point_;
   const JsonValue& written_;
-  const SweepValues& swept_;
   const ConfigFile& config_;
   std::vector<Problem>& errors_;
+  OverriddenValues& overridden_;
   ReadScenario read_;
   std::vector<std::string> removed_;
 };

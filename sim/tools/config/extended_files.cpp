@@ -10,10 +10,14 @@
 
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
+#include "sim/config/spellings.h"
+#include "sim/config/value_origin.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_text.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/merged_config.h"
+#include "sim/tools/config/short_names.h"
+#include "sim/tools/config/stored_origins.h"
 #include "sim/tools/values/result_members.h"
 
 namespace shardsim {
@@ -30,13 +34,28 @@ bool is_path_of_input_file(const std::string& keys, const JsonValue& value) {
          keys.ends_with("/lab/shard_list");
 }
 
-void rebase_paths_below(JsonValue& value, const std::string& keys,
-                        const std::filesystem::path& folder) {
+void for_each_relative_path(JsonValue& value, const std::string& keys, const auto& visit) {
   if (is_path_of_input_file(keys, value) && std::filesystem::path{value.text}.is_relative())
-    value.text = (folder / value.text).lexically_normal().generic_string();
-  for (JsonValue& element : value.elements) rebase_paths_below(element, keys, folder);
+    visit(value.text);
+  for (JsonValue& element : value.elements) for_each_relative_path(element, keys, visit);
   for (auto& [key, member] : value.members)
-    rebase_paths_below(member, keys + to_json_pointer(key), folder);
+    for_each_relative_path(member, keys + to_json_pointer(key), visit);
+}
+
+/// Returns whether it has changed a path.
+bool locate_files_of_option(JsonValue& value, const std::string& pointer,
+                            const std::string& config_folder) {
+  const std::string axis = setting_of_grid_axis(pointer);
+  bool is_changed = false;
+  for_each_relative_path(value, axis.empty() ? pointer : axis, [&](std::string& path) {
+    std::error_code missing;
+    if (std::filesystem::exists(std::filesystem::path{config_folder} / path, missing) ||
+        !std::filesystem::exists(path, missing))
+      return;
+    path = std::filesystem::absolute(path, missing).lexically_normal().string();
+    is_changed = true;
+  });
+  return is_changed;
 }
 
 bool is_same_config_file(const std::string& a, const std::string& b) {
@@ -92,6 +111,11 @@ class ExtendedFileReader {
     }
     std::vector<std::string> names;
     for (const BuiltInScenario& scenario : built_in_scenarios()) names.push_back(scenario.name);
+    for (const std::string& other : names) {
+      if (!is_same_name_respelled(other, name)) continue;
+      if (std::string found = built_in_config_to_extend(other, chain_.back()); !found.empty())
+        return found;
+    }
     const std::string hint = did_you_mean(written.stem().string(), names);
     throw error_at(extends,
                    written.has_extension()
@@ -117,6 +141,7 @@ class ExtendedFileReader {
       throw error_at(extends, path + " is a result", "extend its config, or run it with --set");
     if (!base.is_object()) throw error_at(extends, path + " is not an object { … }", "");
     drop_uninherited_settings(base);
+    if (is_built_in_config_of_problem(path, text)) mark_all_settings_as_assumed(base);
     const auto file = std::make_shared<const std::string>(path);
     for_each_json_value(base, [&](JsonValue& value) { value.file = file; });
     return base;
@@ -132,7 +157,21 @@ void inline_extended_files(JsonValue& config, const std::string& file) {
 }
 
 void rebase_config_paths(JsonValue& config, const std::filesystem::path& folder) {
-  rebase_paths_below(config, "", folder);
+  for_each_relative_path(config, "", [&](std::string& path) {
+    path = (folder / path).lexically_normal().generic_string();
+  });
+}
+
+void locate_files_of_options(ConfigOverrides& options, const std::string& config_folder) {
+  for (std::string& set : options.set) {
+    const std::size_t equals = set.find('=');
+    if (equals == set.npos) continue;
+    JsonValue value = option_value(set.substr(equals + 1), "--set");
+    if (locate_files_of_option(value, to_json_pointer(set.substr(0, equals)), config_folder))
+      set.replace(equals + 1, set.npos, value.is_string() ? value.text : compact_json_text(value));
+  }
+  for (auto& [pointer, value] : options.values)
+    locate_files_of_option(value, pointer, config_folder);
 }
 
 }  // namespace shardsim

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "sim/config/json_value.h"
+#include "sim/tools/settings/sweep_points.h"
 
 namespace shardsim {
 
@@ -15,5 +16,9 @@ void inline_extended_files(JsonValue& config, const std::string& file);
 
 /// Puts `folder` before the relative paths of the input files that a config names.
 void rebase_config_paths(JsonValue& config, const std::filesystem::path& folder);
+
+/// Makes the paths in options absolute that name a file from the current folder, but none from the
+/// config's.
+void locate_files_of_options(ConfigOverrides& options, const std::string& config_folder);
 
 }  // namespace shardsim

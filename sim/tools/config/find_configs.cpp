@@ -10,6 +10,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/nearest.h"
+#include "sim/config/spellings.h"
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/output/terminal.h"
@@ -99,10 +100,14 @@ std::vector<std::string> matching_scenario_paths(const std::string& name_or_path
   const std::string suffix = "/" + name_or_path + (name_or_path.ends_with(".json") ? "" : ".json");
   std::vector<std::string> by_name;
   std::vector<std::string> by_path;
+  std::vector<std::string> respelled;
   for (const BuiltInScenario& c : scenarios) {
     if (c.name == name_or_path) by_name.push_back(c.path);
     if (("/" + c.path).ends_with(suffix)) by_path.push_back(c.path);
+    if (is_same_name_respelled(c.name, name_or_path)) respelled.push_back(c.path);
   }
+  std::error_code ignored;
+  if (by_path.empty() && !fs::exists(name_or_path, ignored)) by_path = std::move(respelled);
   return by_name.empty() ? by_path : by_name;
 }
 
@@ -186,6 +191,15 @@ std::string built_in_config_to_extend(const std::string& name, const std::string
   if (matches.empty()) return {};
   return is_embedded ? unpack_scenario_to_cache_folder(*find_embedded_file(matches[0])).string()
                      : matches[0];
+}
+
+bool is_built_in_config_of_problem(const std::string& path, std::string_view text) {
+  std::error_code ignored;
+  const fs::path file = fs::absolute(path, ignored).lexically_normal();
+  const EmbeddedFile* problem =
+      find_embedded_file(fmt::format("configs/{0}/{0}.json", file.stem().string()));
+  return problem != nullptr && problem->text == text &&
+         file.parent_path().filename() == file.stem();
 }
 
 bool is_built_in_scenario_name(const std::string& name_or_path) {

@@ -47,6 +47,10 @@ std::string resolve_config_path(const std::string& name_or_path, const Terminal*
 /// `extending_file` never matches, so that it can extend its namesake.
 std::string built_in_config_to_extend(const std::string& name, const std::string& extending_file);
 
+/// Whether this is a built-in design problem, unchanged and in the folder of its name. A copy is
+/// the user's own config.
+bool is_built_in_config_of_problem(const std::string& path, std::string_view text);
+
 /// Whether resolve_config_path() takes `name_or_path` for the name of a built-in scenario rather
 /// than a path.
 bool is_built_in_scenario_name(const std::string& name_or_path);

@@ -4,58 +4,22 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <functional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "sim/config/explain.h"
 #include "sim/config/renamed.h"
+#include "sim/config/value_origin.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/config/stored_origins.h"
 #include "sim/tools/values/selection.h"
 
 namespace shardsim {
 
 namespace {
-
-/// Appends the pointers of the values within `value` that come from the command line.
-void append_overridden_settings(const JsonValue& value, const std::string& pointer,
-                                std::vector<std::string>& pointers) {
-  if (value.members.empty() && !value.origin.empty() && pointer != "/name")
-    append_unique(pointers, pointer);
-  for (const auto& [name, member] : value.members)
-    append_overridden_settings(member, pointer + "/" + escape_pointer_segment(name), pointers);
-}
-
-using LayerBySetting = std::vector<std::pair<std::string, int>>;
-
-void collect_setting_layers(const JsonValue& value, const std::string& pointer,
-                            LayerBySetting& layers) {
-  if (value.members.empty()) layers.emplace_back(pointer, value.layer);
-  for (const auto& [name, member] : value.members)
-    collect_setting_layers(member, pointer + "/" + escape_pointer_segment(name), layers);
-}
-
-/// Appends the settings that win over another form in an extended config, and lose to none of
-/// `winners`.
-void append_settings_over_inherited(const JsonValue& point, std::vector<std::string>& winners) {
-  LayerBySetting layers;
-  collect_setting_layers(point, "", layers);
-  std::ranges::stable_sort(layers, std::greater{}, &LayerBySetting::value_type::second);
-  for (const auto& own : layers) {
-    const auto competes = [&](const std::string& other) {
-      return is_either_shorthand_for_other(own.first, other) ||
-             (own.first == "/workload/rates/write" && other == kDevicesSetting);
-    };
-    const auto loses = [&](const auto& other) {
-      return other.second < own.second && competes(other.first);
-    };
-    if (std::ranges::any_of(layers, loses) && std::ranges::none_of(winners, competes))
-      append_unique(winners, own.first);
-  }
-}
 
 /// Every setting of the config of one run. An invalid one has its default.
 JsonValue with_all_defaults(const JsonValue& point, const ConfigFile& source) {
@@ -96,19 +60,6 @@ SweepValues settings_that_differ(const JsonValue& from, const JsonValue& to,
   return all;
 }
 
-/// Lets these settings win over a shorthand or its target, as if they came from the command line.
-JsonValue with_precedence_of(const std::vector<std::string>& pointers, JsonValue config,
-                             const std::string& origin) {
-  for (const std::string& pointer : pointers) {
-    const JsonValue* found = pointer.starts_with('/') ? value_at(config, pointer) : nullptr;
-    if (found == nullptr) continue;
-    JsonValue value = *found;
-    set_origin(value, origin);
-    set_value(config, pointer, std::move(value));
-  }
-  return config;
-}
-
 /// The settings that usually follow the `changes` of the resolved config `stored`: those whose
 /// defaults differ between two minimal configs, and those that shorthands derive from the replicas.
 std::vector<std::string> settings_that_follow(const SweepValues& changes, const JsonValue& stored,
@@ -146,26 +97,25 @@ std::vector<std::string> settings_that_follow(const SweepValues& changes, const 
 std::string given_settings_json(const JsonValue& point, const SweepValues& swept) {
   std::vector<std::string> pointers;
   for (const auto& value : swept) pointers.push_back(value.first);
-  append_overridden_settings(point, "", pointers);
-  append_settings_over_inherited(point, pointers);
+  for (const auto& [pointer, value] : leaf_values_at(point)) {
+    if (is_from_option(value) && pointer != kPointName) append_unique(pointers, pointer);
+  }
   JsonValue list{.kind = JsonValue::Kind::array};
   for (const std::string& pointer : pointers)
     list.elements.push_back(JsonValue::of_string(pointer));
-  return fmt::format(R"({{"settings":{},"overrides":{}}})", compact_json_text(point),
-                     compact_json_text(list));
+  return fmt::format(R"({{"settings":{},"overrides":{},"origins":{}}})", compact_json_text(point),
+                     compact_json_text(list), compact_json_text(origins_to_store(point)));
 }
 
 std::optional<JsonValue> config_of_given_settings(const JsonValue& given, const JsonValue& stored,
-                                                  const ConfigOverrides& overrides,
                                                   const ConfigFile& result) {
   const JsonValue* settings = given.find("settings");
   const JsonValue* overridden = given.find("overrides");
   if (settings == nullptr || !settings->is_object() || overridden == nullptr) return {};
   JsonValue config = *settings;
-  std::vector<std::string> winners;
-  const auto derive = [&] {
-    return derive_all_settings(with_precedence_of(winners, config, result.file), result);
-  };
+  const JsonValue* origins = given.find("origins");
+  set_value(config, kOriginsSetting,
+            origins != nullptr ? *origins : origins_of_overrides(*overridden));
   try {
     apply_setting_renames(config, result.file);
     // `run` decides again whether to sample the changed config.
@@ -173,26 +123,19 @@ std::optional<JsonValue> config_of_given_settings(const JsonValue& given, const 
     if (config.find("sample_above") == nullptr)
       std::erase_if(unsampled.members, [](const auto& m) { return m.first == "sample_above"; });
     const std::optional<JsonValue> wanted = derive_all_settings(unsampled, result);
-    std::optional<JsonValue> derived = derive();
-    if (!derived) {  // the settings may have both a shorthand and its target
-      for (const JsonValue& pointer : overridden->elements) winners.push_back(pointer.text);
-      derived = derive();
-    }
+    std::optional<JsonValue> derived = derive_all_settings(config, result);
     if (!wanted || !derived) return {};
     const SweepValues lacking = settings_that_differ(*derived, *wanted);
-    for (const auto& [pointer, value] : lacking) set_value(config, pointer, value);
-    if (!lacking.empty()) derived = derive();
+    for (const auto& [pointer, value] : lacking) {
+      set_value(config, pointer, value);
+      mark_setting_as_stated(config, pointer);
+    }
+    if (!lacking.empty()) derived = derive_all_settings(config, result);
     if (!derived || compact_json_text(*derived) != compact_json_text(*wanted)) return {};
   } catch (const UsageError&) {  // an edited result
     return {};
   }
-  std::vector<Problem> reported_by_reader;
-  for (const auto& value : override_values(overrides, reported_by_reader)) {
-    std::erase_if(winners, [&](const std::string& earlier) {
-      return is_either_shorthand_for_other(earlier, value.first);
-    });
-  }
-  return with_precedence_of(winners, std::move(config), result.file);
+  return config;
 }
 
 std::optional<Problem> fixed_settings_warning(const JsonValue& stored, const ConfigFile& changed) {
@@ -204,7 +147,7 @@ std::optional<Problem> fixed_settings_warning(const JsonValue& stored, const Con
         settings_that_differ(before, with_all_defaults(point.config, changed));
     for (const std::string& pointer : settings_that_follow(changes, before, changed)) {
       const JsonValue* value = value_at(point.config, pointer);
-      if (value != nullptr && !value->origin.empty()) continue;  // the command line gives it
+      if (value != nullptr && is_from_option(*value)) continue;
       constexpr const char* kServiceTimes = "/cluster/node/service";
       append_unique(fixed, is_within(pointer, kServiceTimes) ? kServiceTimes : pointer);
     }

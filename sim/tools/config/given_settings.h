@@ -15,12 +15,11 @@ namespace shardsim {
 /// expanded, and `swept` has the values that the sweep set in it.
 std::string given_settings_json(const JsonValue& point, const SweepValues& swept);
 
-/// The config to which `overrides` apply instead of a result's `stored` config: the `given`
+/// The config to which options apply instead of a result's `stored` config: the `given`
 /// settings, plus the stored values that they do not yield, such as a replication's seed or a
 /// default that has changed since. nullopt if even that is not the stored scenario. `result`
 /// supplies the file, folder and registries.
 std::optional<JsonValue> config_of_given_settings(const JsonValue& given, const JsonValue& stored,
-                                                  const ConfigOverrides& overrides,
                                                   const ConfigFile& result);
 
 /// For a result without usable given settings: names the values of `stored` that the points of

@@ -4,8 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 
 #include "sim/config/nearest.h"
+#include "sim/config/quantities.h"
+#include "sim/config/spellings.h"
+#include "sim/config/text.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/settings/sweep_points.h"
@@ -46,7 +50,8 @@ std::vector<FieldRow> setting_rows_of_chosen_system(std::vector<FieldRow> rows,
   const JsonValue* system = config.find("system");
   const bool lab = system != nullptr && system->text == kLab.name;
   for (const SystemKind* other : registries.systems) {
-    if (!system || other->name == system->text || config.find(other->name)) continue;
+    if (!system || is_same_name_respelled(other->name, system->text) || config.find(other->name))
+      continue;
     const std::string section = fmt::format("/{}/", other->name);
     std::erase_if(rows, [&](const FieldRow& r) { return r.pointer.starts_with(section); });
   }
@@ -55,6 +60,18 @@ std::vector<FieldRow> setting_rows_of_chosen_system(std::vector<FieldRow> rows,
     return !top && r.pointer.starts_with("/lab") != lab;
   });
   return rows;
+}
+
+/// Whether a text at `pointer` is the value of the row, also in a short form such as "placement":
+/// "ring".
+bool takes_text_at(const FieldRow& row, const std::string& pointer) {
+  return pointer_matches(row.pointer, pointer) &&
+         std::ranges::any_of(
+             std::array{"", "/strategy", "/process", "/kind", "/0/kind"}, [&](const char* tag) {
+               const std::string full = pointer + tag;
+               return std::ranges::count(full, '/') == std::ranges::count(row.pointer, '/') &&
+                      pointer_matches(row.pointer, full);
+             });
 }
 
 }  // namespace
@@ -95,6 +112,34 @@ void KnownSettings::set(JsonValue& config, const std::string& pointer,
   set_keeping_other_members(config, pointer, value);
 }
 
+void KnownSettings::respell(JsonValue& value, const std::string& pointer) const {
+  for (auto& [name, member] : value.members)
+    respell(member, pointer + "/" + escape_pointer_segment(name));
+  for (JsonValue& element : value.elements) respell(element, pointer + "/0");
+  if (!value.is_string() || value.text.empty()) return;
+  const std::optional<double> ratio = value.text.ends_with('%') || value.text.ends_with('x')
+                                          ? parse_real(value).value
+                                          : std::nullopt;
+  if (!ratio && (is_digit(value.text[0]) || (value.text == lower_case(value.text) &&
+                                             value.text.find_first_of("- ") == value.text.npos)))
+    return;
+  std::string declared = value.text;
+  for (const FieldRow& row : settings_) {
+    if (ratio &&
+        (is_within(pointer, kMixTarget) || (row.type == "number" && takes_text_at(row, pointer)))) {
+      value.kind = JsonValue::Kind::number;
+      value.text = text_of_real(*ratio);
+      return;
+    }
+    for (const auto& [name, meaning] : row.options) {
+      if (!is_same_name_respelled(name, value.text) || !takes_text_at(row, pointer)) continue;
+      if (name == value.text) return;
+      declared = name;
+    }
+  }
+  value.text = std::move(declared);
+}
+
 /// Writes the system's default mix into a config that has none, so that setting the share of one
 /// operation keeps the shares of the others.
 void KnownSettings::insert_default_operation_mix(JsonValue& config,
@@ -105,8 +150,9 @@ void KnownSettings::insert_default_operation_mix(JsonValue& config,
     if (value_at(config, other) != nullptr) return;
   }
   for (const auto& [operation, share] : default_operation_mix(config, registries_)) {
-    set_value(config, fmt::format("{}/{}", kMix, escape_pointer_segment(operation)),
-              JsonValue::of_number(fmt::format("{}", share)));
+    set_value(
+        config, fmt::format("{}/{}", kMix, escape_pointer_segment(operation)),
+        {.kind = JsonValue::Kind::number, .text = fmt::format("{}", share), .is_assumed = true});
   }
 }
 

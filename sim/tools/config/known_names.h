@@ -39,6 +39,10 @@ class KnownSettings {
   /// so that sibling settings keep their values. Throws UsageError if the path crosses a scalar.
   void set(JsonValue& config, const std::string& pointer, const JsonValue& value) const;
 
+  /// Gives the names in the value of a setting their declared spelling, such as "kv_store" for
+  /// "KV-Store", and turns percentages into numbers.
+  void respell(JsonValue& value, const std::string& pointer) const;
+
   SHARDSIM_ALIAS(const SettingHints& signposts() const, hints_)
 
  private:

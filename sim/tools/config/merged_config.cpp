@@ -10,8 +10,10 @@
 #include "sim/config/quantities.h"
 #include "sim/config/renamed.h"
 #include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/idle_nulls.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/config/stored_origins.h"
 
 namespace shardsim {
 
@@ -29,15 +31,18 @@ std::string pointer_of_member(std::string_view object, const std::string& key) {
 }
 
 void add_nested_values(const std::string& setting, const JsonValue& value, SweepValues& values) {
-  if (value.members.empty() || !merges_by_member(setting, value))
-    return replace_setting_value(values, to_json_pointer(setting), value);
+  if (value.members.empty() || !merges_by_member(setting, value)) {
+    values.emplace_back(to_json_pointer(setting), value);
+    return;
+  }
   for (const auto& [key, member] : value.members)
     add_nested_values(pointer_of_member(setting, key), member, values);
 }
 
 class ConfigMerger {
  public:
-  ConfigMerger(JsonValue& config, const KnownSettings& known) : config_(config), known_(known) {}
+  ConfigMerger(JsonValue& config, const KnownSettings& known, OverriddenValues& overridden)
+      : config_(config), known_(known), overridden_(overridden) {}
 
   /// The parent of `setting` must be an object in the config.
   void merge(const std::string& setting, const JsonValue& value) {
@@ -50,7 +55,8 @@ class ConfigMerger {
       merge_object(setting, value);
     } else {
       write_long_form(config_, setting);
-      set_keeping_other_members(config_, setting, value);
+      record_overridden_values(config_, setting, value, overridden_,
+                               [&] { set_keeping_other_members(config_, setting, value); });
     }
   }
 
@@ -74,17 +80,16 @@ class ConfigMerger {
     JsonValue merged = JsonValue::of_object_at(value);
     for (const JsonValue* part : {value_at(config_, setting), &value}) {
       if (part == nullptr) continue;
-      if (is_within(setting, "/designs")) {
-        add_design_values(*part, config_, merged.members);
-      } else {
-        add_challenge_values(*part, config_, known_, merged.members);
-      }
+      replace_setting_values(merged.members, is_within(setting, "/designs")
+                                                 ? settings_of_design(*part, config_)
+                                                 : settings_of_challenge(*part, config_, known_));
     }
     set_value(config_, setting, std::move(merged));
   }
 
   JsonValue& config_;
   const KnownSettings& known_;
+  OverriddenValues& overridden_;
 };
 
 }  // namespace
@@ -95,10 +100,16 @@ void drop_uninherited_settings(JsonValue& config) {
 }
 
 JsonValue merge_extended_configs(JsonValue config, const KnownSettings& known,
-                                 const ConfigErrors& errors) {
+                                 const ConfigErrors& errors, OverriddenValues& overridden,
+                                 std::vector<Problem>& warnings) {
   std::optional<JsonValue> base = take_setting_from_config(config, "/extends");
   apply_setting_renames(config, errors.file);
-  if (!base) return config;
+  restore_stored_origins(config, errors);
+  known.respell(config, "");
+  if (!base) {
+    warn_of_idle_nulls(config, nullptr, known, errors.file, warnings);
+    return config;
+  }
   if (!base->is_object()) {
     errors.add(*base, "/extends", compact_json_text(*base) + " names no config",
                R"(give one built-in scenario or path, such as "kv_store" or "base.json")");
@@ -110,12 +121,13 @@ JsonValue merge_extended_configs(JsonValue config, const KnownSettings& known,
     if (!value.file) value.file = own_file;
   });
   drop_uninherited_settings(*base);
-  JsonValue merged = merge_extended_configs(std::move(*base), known, errors);
+  JsonValue merged = merge_extended_configs(std::move(*base), known, errors, overridden, warnings);
+  warn_of_idle_nulls(config, &merged, known, errors.file, warnings);
   merged.copy_location_from(config);
   // The section has the defaults of the challenges; alone, it would make each run a challenge.
   if (const JsonValue* challenges = config.find("challenges"); challenges && challenges->is_null())
     take_setting_from_config(merged, "/challenge");
-  ConfigMerger merger{merged, known};
+  ConfigMerger merger{merged, known, overridden};
   // Short names depend on the system.
   if (const JsonValue* system = config.find("system")) merger.merge("/system", *system);
   for (const auto& [key, value] : config.members) merger.merge(pointer_of_member("", key), value);
@@ -147,7 +159,12 @@ void replace_setting_value(SweepValues& values, const std::string& setting,
   if (!value.is_null()) values.emplace_back(setting, value);
 }
 
-void add_design_values(const JsonValue& design, const JsonValue& config, SweepValues& values) {
+void replace_setting_values(SweepValues& values, const SweepValues& changes) {
+  for (const auto& [setting, value] : changes) replace_setting_value(values, setting, value);
+}
+
+SweepValues settings_of_design(const JsonValue& design, const JsonValue& config) {
+  SweepValues values;
   const JsonValue* system = config.find("system");
   for (const auto& [key, value] : design.members) {
     const std::string setting =
@@ -155,18 +172,19 @@ void add_design_values(const JsonValue& design, const JsonValue& config, SweepVa
     if (setting == pointer_of_member("", key)) {
       add_nested_values(setting, value, values);
     } else {
-      replace_setting_value(values, setting, value);
+      values.emplace_back(setting, value);
     }
   }
+  return values;
 }
 
-void add_challenge_values(JsonValue challenge, const JsonValue& config, const KnownSettings& known,
-                          SweepValues& values) {
+SweepValues settings_of_challenge(JsonValue challenge, const JsonValue& config,
+                                  const KnownSettings& known) {
   for (auto& member : challenge.members) {
     std::string in_section = pointer_of_member("/challenge", member.first);
     if (known.has(in_section)) member.first = std::move(in_section);
   }
-  add_design_values(challenge, config, values);
+  return settings_of_design(challenge, config);
 }
 
 void drop_sections_already_on(SweepValues& values, const JsonValue& config) {

@@ -2,9 +2,12 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/config/json_value.h"
+#include "sim/config/value_origin.h"
 #include "sim/tools/config/known_names.h"
+#include "sim/tools/config/overridden_values.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/settings/top_settings.h"
 
@@ -14,23 +17,14 @@
 
 namespace shardsim {
 
-/// Calls `visit` for `value` and everything inside it.
-void for_each_json_value(JsonValue& value, const auto& visit) {
-  visit(value);
-  for (JsonValue& element : value.elements) for_each_json_value(element, visit);
-  for (auto& member : value.members) for_each_json_value(member.second, visit);
-}
-
-/// Whether the value comes from an extended config.
-inline bool is_inherited(const JsonValue& value) { return value.file && value.origin.empty(); }
-
 /// Removes the settings that describe only this config, such as its name and expectations.
 void drop_uninherited_settings(JsonValue& config);
 
 /// Merges a config into the object in its `extends`. A shorthand and its target may then both be
-/// set; JsonValue::layer tells which of them wins.
+/// set; their origins tell which of them wins.
 JsonValue merge_extended_configs(JsonValue config, const KnownSettings& known,
-                                 const ConfigErrors& errors);
+                                 const ConfigErrors& errors, OverriddenValues& overridden,
+                                 std::vector<Problem>& warnings);
 
 /// Lets null remove `designs`, `design` and `challenges` from the command line too.
 void drop_null_designs_and_challenges(JsonValue& config);
@@ -39,13 +33,14 @@ void drop_null_designs_and_challenges(JsonValue& config);
 /// removes.
 void replace_setting_value(SweepValues& values, const std::string& setting, const JsonValue& value);
 
-/// Adds the members of a design or challenge to `values`, by JSON pointer. A key is a pointer, a
-/// dotted path, a short name in the system of `config`, or a section, whose members count one by
-/// one.
-void add_design_values(const JsonValue& design, const JsonValue& config, SweepValues& values);
+/// The members of a design, by JSON pointer. A key is a pointer, a dotted path, a short name in the
+/// system of `config`, or a section, whose members count one by one.
+SweepValues settings_of_design(const JsonValue& design, const JsonValue& config);
 /// A key of a challenge may also be a member of the section `challenge`.
-void add_challenge_values(JsonValue challenge, const JsonValue& config, const KnownSettings& known,
-                          SweepValues& values);
+SweepValues settings_of_challenge(JsonValue challenge, const JsonValue& config,
+                                  const KnownSettings& known);
+/// replace_setting_value() for each of `changes`.
+void replace_setting_values(SweepValues& values, const SweepValues& changes);
 
 /// Removes the empty objects for sections that `config` has: they only turn a section on.
 void drop_sections_already_on(SweepValues& values, const JsonValue& config);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/config/nearest.h"
+#include "sim/config/value_origin.h"
 #include "sim/tools/ranking/design_names.h"
 
 namespace shardsim {
@@ -106,14 +107,14 @@ std::vector<JsonValue> PointSelector::read_names(const JsonValue* list, const ch
   }
   std::vector<JsonValue> names = list->elements;
   for (JsonValue& name : names) {
-    if (!name.origin.empty()) name.origin = option;
+    if (is_from_option(name)) name.origin = option;
   }
   return names;
 }
 
 void PointSelector::report_unknown(std::string_view noun, const JsonValue& name,
                                    const std::vector<std::string>& names) const {
-  errors_.add(name, name.origin.empty() ? "/select" : "",
+  errors_.add(name, is_from_option(name) ? "" : "/select",
               unknown_selection_text(noun, name, names));
 }
 

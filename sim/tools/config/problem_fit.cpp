@@ -98,7 +98,7 @@ bool ProblemFit::admit_design(const JsonValue& point, const SweepValues& values,
   unchanged = with_product_defaults(std::move(unchanged));
   const JsonValue* own = value_at(complete, kStrategyOfDesign);
   const JsonValue* usual = value_at(unchanged, kStrategyOfDesign);
-  if (own == nullptr || usual == nullptr || !own->origin.empty() || own->text == usual->text ||
+  if (own == nullptr || usual == nullptr || is_from_option(*own) || own->text == usual->text ||
       is_listed(own->text, product->other_placements))
     return true;
   append_unique(
@@ -120,8 +120,7 @@ bool ProblemFit::has_fixed_time_to_adapt(const Point& point, const Scenario& sce
     return true;
   const JsonValue* common = value_at(point.config, kTimeToAdapt);
   return common != nullptr &&
-         (!common->origin.empty() ||
-          (!is_inherited(*common) && is_inherited(*point.config.find("events"))));
+         (is_from_option(*common) || is_written_after(*common, *point.config.find("events")));
 }
 
 void ProblemFit::allow_for_failover(Point& point, ReadScenario& read) {
@@ -145,7 +144,7 @@ void ProblemFit::note_faster_detection(const Point& point, const Scenario& scena
   if (scenario.cluster.product->is_generic()) return;
   JsonValue unset = point.config;
   const auto given = take_setting_from_config(unset, "/cluster/failure_detection");
-  if (!given || !given->origin.empty()) return;
+  if (!given || is_from_option(*given)) return;
   const ReadScenario usual =
       read_scenario(unset, config_.file, config_.folder, *config_.registries);
   if (!usual.report.errors.empty()) return;

@@ -5,6 +5,7 @@
 #include <array>
 #include <set>
 
+#include "sim/config/spellings.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -26,6 +27,8 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"replicas", "/lab/replicas", "lab"},
     {"strategy", "/store/placement/strategy"},
     {"vnodes", "/store/placement/virtual_nodes"},
+    {"vnodes", "/lab/virtual_nodes", "lab"},
+    {"throttle", "/store/rebalance/throttle"},
     {"mitigations", "/store/mitigations", "", true},
     {"timeout", "/clients/timeout"},
     {"retries", "/clients/retries"},
@@ -72,7 +75,8 @@ std::string full_setting_name(const std::string& name, std::string_view system) 
   const ShortSettingName* found = nullptr;
   for (const ShortSettingName& entry : kShortSettingNames) {
     const bool matches = entry.has_members ? is_within(path, entry.name) : path == entry.name;
-    if (matches && (found == nullptr || entry.system == system)) found = &entry;
+    if (matches && (found == nullptr || is_same_name_respelled(entry.system, system)))
+      found = &entry;
   }
   if (found == nullptr) return name;
   return fmt::format("{}{}", found->setting, path.substr(found->name.size()));

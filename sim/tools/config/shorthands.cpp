@@ -41,6 +41,7 @@ std::span<const Shorthand> all_shorthands() {
         {kShardCountSetting, {kNodeCountSetting}},
         {kOperationRatesSetting, {kRateTarget, kMixTarget}},
         {kRateFactorSetting, {}},
+        {kLabVnodesSetting, {}},
         {kLargestKeysSetting, {kDistributionTarget}},
         {kChattySetting, {kDistributionTarget, kLargestKeysSetting}},
         {kCelebritySetting, {kTopFollowersTarget, kFollowerExponentTarget}}};
@@ -93,8 +94,7 @@ class ReplicaShorthandExpander {
   void expand_consistency(const JsonValue& value) {
     const JsonValue scheme = point_.resolved("/store/replication/scheme");
     if (scheme.text != "leaderless") {
-      if (!scheme.is_null() && scheme_overrides_consistency())
-        return point_.remove(kConsistencySetting);
+      if (!scheme.is_null() && yield_consistency_to_scheme()) return;
       return point_.add_error(kConsistencySetting, "consistency levels need leaderless replication",
                               scheme.is_null()
                                   ? "this system has no replicated store"
@@ -155,11 +155,15 @@ class ReplicaShorthandExpander {
   }
 
  private:
-  bool scheme_overrides_consistency() const {
+  bool yield_consistency_to_scheme() {
     const char* const scheme = "/store/replication/scheme";
     const char* const choice = point_.find(scheme) != nullptr ? scheme : "/product";
-    return point_.find(choice) != nullptr &&
-           point_.source(choice) > point_.source(kConsistencySetting);
+    if (point_.find(choice) == nullptr ||
+        point_.origin(choice) <= point_.origin(kConsistencySetting))
+      return false;
+    point_.record_loss(kConsistencySetting, choice);
+    point_.remove(kConsistencySetting);
+    return true;
   }
 
   void set_quorum_from_level(const std::string& at, const JsonValue& level,
@@ -193,6 +197,49 @@ class ReplicaShorthandExpander {
   std::string read_level_;  ///< the pointer of the level for reads; empty if none is valid
 };
 
+bool is_relative_throttle(std::string_view setting, const JsonValue* value) {
+  return value != nullptr &&
+         (value->text.ends_with(kPerCoreSuffix) ||
+          (setting == kReceiveThrottleSetting && value->text == kSameAsThrottle));
+}
+
+void expand_relative_throttle(ExpandingPoint& point, std::string_view setting, JsonValue value) {
+  if (value.text == kSameAsThrottle) {
+    const JsonValue* stated = point.find(kThrottleSetting);
+    value = stated != nullptr ? *stated : point.resolved(kThrottleSetting);
+    // The throttle reports its own error.
+    if (parse_bytes_per_second(value).value > Bytes{0})
+      point.assign(setting, setting, std::move(value));
+    return;
+  }
+  value.text.resize(value.text.size() - kPerCoreSuffix.size());
+  const Parsed<Bytes> each = parse_bytes_per_second(value);
+  if (!each.value) return point.add_error(setting, each.wrong.what, each.wrong.instead);
+  const double cores = point.scenario().cluster.node.servers;
+  point.assign(
+      setting, setting,
+      JsonValue::of_string(text_of_byte_count(static_cast<double>(each.value->count) * cores)));
+}
+
+void expand_lab_vnodes(ExpandingPoint& point, const JsonValue& count) {
+  bool is_used = false;
+  for (std::size_t i = 0;; ++i) {
+    const std::string entry = fmt::format("/lab/strategies/{}", i);
+    const JsonValue strategy = point.resolved(entry + "/strategy");
+    if (strategy.is_null()) break;
+    if (const JsonValue* written = point.find(entry); written == nullptr || written->is_string()) {
+      JsonValue long_form = JsonValue::of_object();
+      long_form.members = {{"strategy", written != nullptr ? *written : strategy}};
+      point.assign(kLabVnodesSetting, entry, std::move(long_form));
+    }
+    if (point.resolved(entry + "/virtual_nodes").is_null()) continue;
+    point.expand(kLabVnodesSetting, entry + "/virtual_nodes", count);
+    is_used = true;
+  }
+  if (!is_used)
+    point.add_error(kLabVnodesSetting, "none of /lab/strategies has virtual nodes", "add \"ring\"");
+}
+
 }  // namespace
 
 std::vector<FieldRow> shorthand_setting_descriptions() {
@@ -215,8 +262,10 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
        "Total stored bytes including replicas, such as \"4TB\". Sets keys.count to this size / "
        "(mean value size x replication factor). Only for kv_store without a trace."},
       {kShardCountSetting, "whole number", "", "",
-       "Number of shards, where each is a replica set. Sets nodes to this number x the "
-       "replication factor."}};
+       "Number of shards. Sets nodes to this number x the replication factor. Each shard is a "
+       "replica set only if /store/replication/replica_sets is \"dedicated\"."},
+      {kLabVnodesSetting, "whole number", "", "",
+       "Sets virtual_nodes of each of ./strategies that has them."}};
   for (FieldRow& row : list_all_settings(declare_workload_shorthands)) {
     if (row.meaning.empty()) continue;  // a section
     if (row.default_value == "0") row.default_value.clear();
@@ -225,13 +274,19 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
   return rows;
 }
 
+std::vector<std::string> shorthands_for(std::string_view setting) {
+  const auto overlaps = [&](std::string_view target) { return settings_overlap(target, setting); };
+  std::vector<std::string> found;
+  for (const Shorthand& s : all_shorthands()) {
+    if (std::ranges::any_of(s.targets, overlaps)) found.emplace_back(s.setting);
+  }
+  return found;
+}
+
 bool is_either_shorthand_for_other(std::string_view setting_a, std::string_view setting_b) {
-  const auto sets = [](std::string_view shorthand, std::string_view setting) {
-    const auto overlaps = [&](std::string_view target) {
-      return settings_overlap(target, setting);
-    };
-    return std::ranges::any_of(all_shorthands(), [&](const Shorthand& s) {
-      return is_within(shorthand, s.setting) && std::ranges::any_of(s.targets, overlaps);
+  const auto sets = [](std::string_view pointer, std::string_view setting) {
+    return std::ranges::any_of(shorthands_for(setting), [&](const std::string& shorthand) {
+      return is_within(pointer, shorthand);
     });
   };
   return sets(setting_a, setting_b) || sets(setting_b, setting_a);
@@ -280,39 +335,6 @@ void set_keeping_other_members(JsonValue& config, std::string_view pointer,
     set_value(config, fmt::format("{}/{}", pointer, name), time);
 }
 
-void convert_to_form_of_setting(JsonValue& config, std::string_view pointer,
-                                const ConfigFile& source) {
-  for (const char* setting : {kNodeServiceSetting, kMitigationListSetting}) {
-    if (is_within(pointer, setting)) write_long_form(config, setting);
-  }
-  const bool has_rates = value_at(config, kOperationRatesSetting) != nullptr;
-  const char* const form = has_rates ? kMixTarget : kOperationRatesSetting;
-  if (!is_member_of_setting(pointer, form) || value_at(config, form) != nullptr) return;
-  JsonValue expanded = config;
-  std::vector<Problem> ignored;  // the expansion of each point reports them
-  const SweepValues unswept;
-  expand_shorthands(expanded, unswept, source, ignored);
-  const ExpandingPoint point{expanded, config, unswept, source, ignored};
-  JsonValue members = with_source_location_of(point.resolved(kMixTarget), {});
-  if (!members.is_object()) return;
-  if (has_rates) return set_value(config, form, std::move(members));
-  const std::optional<Rate> rate = parse_rate(point.resolved(kRateTarget)).value;
-  if (!rate) {
-    throw UsageError(
-        fmt::format("{}: the other operations have no constant rate to keep; give all rates in {}",
-                    pointer, form));
-  }
-  double total = 0;
-  for (const auto& [name, share] : members.members) total += share.number();
-  if (total == 0) return;
-  for (auto& [name, share] : members.members)
-    share.text = fmt::format("{}", rate->per_second * share.number() / total);
-  if (value_at(config, kDevicesSetting) != nullptr) take_setting_from_config(members, "/write");
-  take_setting_from_config(config, kRateTarget);
-  take_setting_from_config(config, kMixTarget);
-  set_value(config, form, std::move(members));
-}
-
 void drop_other_forms_of_grid_axis(JsonValue& config, const std::string& setting) {
   const auto quantity = [](std::string_view pointer) {
     if (std::ranges::count(kKeyCountShorthands, pointer) > 0) return std::string{kKeyCountTarget};
@@ -323,19 +345,30 @@ void drop_other_forms_of_grid_axis(JsonValue& config, const std::string& setting
   JsonValue* grid = sweep == nullptr ? nullptr : sweep->find("grid");
   if (grid == nullptr) return;
   std::erase_if(grid->members, [&](const auto& axis) {
-    return axis.second.origin.empty() && axis.first != setting &&
+    return !is_from_option(axis.second) && axis.first != setting &&
            quantity(to_json_pointer(axis.first)) == quantity(setting);
   });
 }
 
-std::vector<std::string> expand_shorthands(JsonValue& point, const SweepValues& swept,
-                                           const ConfigFile& config, std::vector<Problem>& errors) {
+JsonValue take_shorthands_from_config(JsonValue& point) {
   write_long_form(point, kNodeServiceSetting);
   write_long_form(point, kMitigationListSetting);
+  JsonValue taken = JsonValue::of_object();
+  const auto take = [&](std::string_view setting) {
+    if (std::optional<JsonValue> value = take_setting_from_config(point, setting))
+      set_value(taken, setting, std::move(*value));
+  };
+  for (const Shorthand& s : all_shorthands()) take(s.setting);
+  for (const char* setting : {kThrottleSetting, kReceiveThrottleSetting}) {
+    if (is_relative_throttle(setting, value_at(point, setting))) take(setting);
+  }
+  return taken;
+}
+
+std::vector<std::string> expand_shorthands(JsonValue& point, const ConfigFile& config,
+                                           std::vector<Problem>& errors,
+                                           OverriddenValues& overridden) {
   const auto has = [&](std::string_view setting) { return value_at(point, setting) != nullptr; };
-  if (std::ranges::none_of(all_shorthands(), has, &Shorthand::setting) &&
-      (!has(kMeanFollowersSetting) || has(kFollowerExponentTarget)))
-    return {};
   // The reader warns that the section of another system has no effect.
   const std::string system = has("/system") ? point.find("system")->text : "";
   for (const SystemKind* other : config.registries->systems) {
@@ -345,20 +378,24 @@ std::vector<std::string> expand_shorthands(JsonValue& point, const SweepValues& 
     }
   }
   const JsonValue written = point;
-  const std::optional<JsonValue> consistency = take_setting_from_config(point, kConsistencySetting);
-  const std::optional<JsonValue> data_size = take_setting_from_config(point, kDataSizeSetting);
-  const std::optional<JsonValue> shards = take_setting_from_config(point, kShardCountSetting);
-  JsonValue of_workload = JsonValue::of_object();
-  for (const Shorthand& s : all_shorthands()) {
-    if (std::optional<JsonValue> value = take_setting_from_config(point, s.setting))
-      set_value(of_workload, s.setting, std::move(*value));
-  }
-  ExpandingPoint expanding{point, written, swept, config, errors};
+  JsonValue shorthands = take_shorthands_from_config(point);
+  if (shorthands.members.empty() && (!has(kMeanFollowersSetting) || has(kFollowerExponentTarget)))
+    return {};
+  const auto take = [&](const char* setting) {
+    return take_setting_from_config(shorthands, setting);
+  };
+  ExpandingPoint expanding{point, written, config, errors, overridden};
   ReplicaShorthandExpander expander{expanding};
-  if (consistency) expander.expand_consistency(*consistency);
-  if (data_size) expander.expand_data_size(*data_size);
-  if (shards) expander.expand_shard_count(*shards);
-  expand_workload_shorthands(expanding, of_workload);
+  if (const auto level = take(kConsistencySetting)) expander.expand_consistency(*level);
+  if (const auto size = take(kDataSizeSetting)) expander.expand_data_size(*size);
+  if (const auto count = take(kShardCountSetting)) expander.expand_shard_count(*count);
+  if (const auto count = take(kLabVnodesSetting)) expand_lab_vnodes(expanding, *count);
+  for (const char* setting : {kThrottleSetting, kReceiveThrottleSetting}) {
+    if (const auto throttle = take(setting))
+      expand_relative_throttle(expanding, setting, *throttle);
+  }
+  for (const char* emptied : {"/store", "/cluster", "/lab"}) take(emptied);
+  expand_workload_shorthands(expanding, shorthands);
   return expanding.removed();
 }
 

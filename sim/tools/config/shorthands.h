@@ -8,6 +8,7 @@
 
 #include "sim/config/explain.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/config/overridden_values.h"
 #include "sim/tools/config/workload_shorthands.h"
 
 // Settings that are derived at each point of a sweep, from shorthands and from input files.
@@ -23,6 +24,11 @@ inline constexpr const char* kDataSizeSetting = "/workload/data_size";
 inline constexpr const char* kShardCountSetting = "/cluster/shards";
 inline constexpr const char* kNodeServiceSetting = "/cluster/node/service";
 inline constexpr const char* kMitigationListSetting = "/store/mitigations";
+inline constexpr const char* kLabVnodesSetting = "/lab/virtual_nodes";
+inline constexpr const char* kThrottleSetting = "/store/rebalance/throttle";
+inline constexpr const char* kReceiveThrottleSetting = "/store/rebalance/receive_throttle";
+inline constexpr std::string_view kPerCoreSuffix = "/core";  ///< of either throttle
+inline constexpr std::string_view kSameAsThrottle = "same";  ///< a value of the second
 /// The settings that shorthands expand to.
 inline constexpr std::array kShorthandTargets{"/store/replication/read_quorum",
                                               "/store/replication/write_quorum",
@@ -38,6 +44,8 @@ inline constexpr std::array kShorthandTargets{"/store/replication/read_quorum",
 /// The descriptions of the shorthands, for `explain`, hints and the JSON Schema.
 std::vector<FieldRow> shorthand_setting_descriptions();
 
+/// The shorthands that can set this setting, or a part of it.
+std::vector<std::string> shorthands_for(std::string_view setting);
 /// Whether one of the two pointers is a shorthand that sets the other.
 bool is_either_shorthand_for_other(std::string_view setting_a, std::string_view setting_b);
 
@@ -53,12 +61,6 @@ void write_long_form(JsonValue& config, std::string_view setting);
 /// Replaces a single consistency level by one for reads and one for writes.
 void write_both_consistency_levels(JsonValue& config);
 
-/// Rewrites `config` so that `pointer` can be set while its siblings keep their values: the rates
-/// of operations become a mix or the reverse, and a short form becomes long. Throws UsageError if
-/// the siblings have no values in that form.
-void convert_to_form_of_setting(JsonValue& config, std::string_view pointer,
-                                const ConfigFile& source);
-
 /// Like set_value(), but one level of `consistency` keeps the other, and one service time for reads
 /// and writes keeps those of other jobs.
 void set_keeping_other_members(JsonValue& config, std::string_view pointer, const JsonValue& value);
@@ -66,12 +68,15 @@ void set_keeping_other_members(JsonValue& config, std::string_view pointer, cons
 /// Removes the file's axes that sweep `setting` under another name, so that --over replaces them.
 void drop_other_forms_of_grid_axis(JsonValue& config, const std::string& setting);
 
-/// Replaces the shorthands in the config of one point, and appends to `errors`. `swept` has the
-/// values that the sweep set. Between a shorthand and its target, the higher
-/// ExpandingPoint::Source wins; setting both in the same source is an error. Returns the
-/// settings whose values were overridden.
-std::vector<std::string> expand_shorthands(JsonValue& point, const SweepValues& swept,
-                                           const ConfigFile& config, std::vector<Problem>& errors);
+/// Leaves only what read_scenario() understands, and returns a config of the rest.
+JsonValue take_shorthands_from_config(JsonValue& point);
+
+/// Replaces the shorthands in the config of one point, and appends to `errors` and `overridden`.
+/// Between a shorthand and its target, the greater origin wins, and equal origins are an error.
+/// Returns the settings whose values have no effect at all.
+std::vector<std::string> expand_shorthands(JsonValue& point, const ConfigFile& config,
+                                           std::vector<Problem>& errors,
+                                           OverriddenValues& overridden);
 
 /// The length of each trace that was read, by the JSON text of its workload.
 using TraceLengths = std::map<std::string, std::optional<Duration>>;

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdint>
 
+#include "sim/config/value_origin.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {
@@ -10,7 +11,7 @@ namespace shardsim {
 namespace {
 
 void read_slo_setting(const JsonValue& value, ConfigFile& config, const ConfigErrors& errors) {
-  if (value.is_string() && !value.origin.empty()) {  // --set 'slo=p99 < 5ms'
+  if (value.is_string() && is_from_option(value)) {  // --set 'slo=p99 < 5ms'
     config.objective.push_back(value.text);
   } else if (!value.is_array() || value.elements.empty()) {
     return errors.add(value, "/objective",

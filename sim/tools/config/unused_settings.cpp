@@ -1,77 +1,57 @@
 #include "sim/tools/config/unused_settings.h"
 
-#include <fmt/format.h>
+#include <utility>
 
-#include <algorithm>
-
-#include "sim/tools/config/merged_config.h"
-#include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/output/terminal.h"
+#include "sim/config/value_origin.h"
 
 namespace shardsim {
 
-void UnusedSettings::add(const JsonValue& point, const std::string& challenge,
-                         const std::vector<Problem>& warnings) {
+namespace {
+
+bool is_set_by_challenge(const JsonValue& value) {
+  return origin_of(value).source == ValueSource::challenge;
+}
+
+}  // namespace
+
+void UnusedSettings::count(const std::string& challenge, const std::string& target, Unused unused) {
+  const std::tuple key{challenge, unused.problem.setting,
+                       unused.is_overridden ? unused.problem.place + target : ""};
+  Unused& entry = unused_.try_emplace(key, std::move(unused)).first->second;
+  if (std::exchange(entry.last_point, points_[""]) != points_[""]) ++entry.points;
+}
+
+void UnusedSettings::add(const Point& point, const std::vector<Problem>& without_effect,
+                         const OverriddenValues& overridden) {
   ++points_[""];
-  if (!challenge.empty()) ++points_[challenge];
-  for (const Problem& p : warnings) {
-    const JsonValue* value = value_at(point, p.setting);
-    if (value != nullptr && is_inherited(*value)) continue;
-    const bool is_of_challenge = value != nullptr && value->layer > 0;
-    unused_[{is_of_challenge ? challenge : "", p.setting}].push_back(p);
+  if (!point.challenge.empty()) ++points_[point.challenge];
+  for (Problem p : without_effect) {
+    const JsonValue* found = value_at(point.config, p.setting);
+    const JsonValue value = found != nullptr ? deciding_part_of(*found) : JsonValue{};
+    // A built-in problem as it is shipped must have no such value.
+    if (value.is_assumed && (config_.overridden || value.layer < 0)) continue;
+    if (is_inherited(value) && !value.is_assumed) p.kind = Problem::Kind::note;
+    if (value.line > 0 || is_from_option(value)) p.place = value_origin_text(value, config_.file);
+    count(is_set_by_challenge(value) ? point.challenge : "", "", {std::move(p)});
+  }
+  for (const OverriddenValue& lost : overridden) {
+    if (deciding_part_of(lost.value).is_assumed || lost.setting == kPointName) continue;
+    const std::string challenge =
+        is_set_by_challenge(lost.winner) || is_set_by_challenge(lost.value) ? point.challenge : "";
+    count(challenge, lost.target, {lost.problem(config_.file, challenge), true});
   }
 }
 
-void UnusedSettings::append_warnings(bool only_command_line, std::vector<Problem>& warnings) const {
+std::vector<Problem> UnusedSettings::problems(bool is_selection) const {
+  std::vector<Problem> all;
   for (const auto& [key, unused] : unused_) {
-    const bool counts = !only_command_line || unused[0].place == "--set";
-    if (counts && unused.size() == points_.at(key.first)) warnings.push_back(unused[0]);
+    if (unused.points < points_.at(std::get<0>(key))) continue;
+    const bool is_option = unused.problem.place.starts_with("--");
+    if (config_.resolved && !is_option) continue;  // a result has every setting
+    all.push_back(unused.problem);
+    if (is_selection && !is_option && !unused.is_overridden) all.back().kind = Problem::Kind::note;
   }
-}
-
-void warn_of_settings_that_inherited_points_replace(const JsonValue& root,
-                                                    const std::vector<SweepValues>& points,
-                                                    ConfigFile& config) {
-  for (const auto& swept : points.front()) {
-    const JsonValue* own = value_at(root, swept.first);
-    const auto replaces_it = [&](const SweepValues& point) {
-      const JsonValue* value = find_swept_value(point, swept.first);
-      return value != nullptr && is_inherited(*value);
-    };
-    if (swept.first == kPointName || own == nullptr || own->file || !own->origin.empty() ||
-        !std::ranges::all_of(points, replaces_it))
-      continue;
-    config.without_effect.push_back(
-        {Problem::Kind::warning, swept.first,
-         "it changes nothing here: every point has its own value, as at " +
-             value_origin_text(swept.second, config.file),
-         "change it in /designs or /sweep", value_origin_text(*own, config.file)});
-  }
-}
-
-void warn_of_options_that_challenge_replaces(const JsonValue& point,
-                                             const NamedChallenge& challenge, ConfigFile& config) {
-  const JsonValue* name = value_at(point, kChallengeName);  // a stored challenge has it only here
-  for (const auto& [setting, change] : challenge.changes) {
-    const JsonValue* own = value_at(point, setting);
-    // Lists and rate factors combine; see value_after_change().
-    if (own == nullptr || own->origin.empty() || change.is_array() ||
-        setting == kRateFactorSetting || compact_json_text(*own) == compact_json_text(change))
-      continue;
-    const std::string what =
-        fmt::format(R"(it changes nothing in "{}", which sets it to {})",
-                    name == nullptr ? challenge.name : name->text, compact_json_text(change));
-    const auto repeats_it = [&, &at = setting](const Problem& p) {
-      return p.setting == at && p.what == what;
-    };
-    if (std::ranges::any_of(config.without_effect, repeats_it)) continue;
-    const std::string removal =
-        "/challenges/" + escape_pointer_segment(challenge.name) + setting + "=null";
-    config.without_effect.push_back(
-        {Problem::Kind::warning, setting, what,
-         challenge.name.empty() ? "" : "to use your value, add --set " + quote_for_shell(removal),
-         own->origin});
-  }
+  return all;
 }
 
 }  // namespace shardsim

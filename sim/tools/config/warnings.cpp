@@ -121,9 +121,10 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
           *scenario, runs.emplace_back(), predicts_load ? goal : PilotGoal::estimate_cost, decisive,
           of_design);
       of_design = runs.back().pilot;
-      // It comes first, as the likely cause of the others.
-      if (const auto p = contradicting_default_warning(point.config))
-        found.insert(found.begin(), *p);
+      // These come first, as the likely cause of the others.
+      for (const auto warning_of : {contradicting_default_warning, retention_in_minutes_warning}) {
+        if (const auto p = warning_of(point.config)) found.insert(found.begin(), *p);
+      }
       for (const Problem& p : found) {
         const bool accepted = std::ranges::count(scenario->accept, p.setting, to_json_pointer) > 0;
         if (!accepted) warnings.add(p, point, config.file);

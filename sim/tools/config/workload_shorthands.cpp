@@ -15,7 +15,9 @@
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/config/text.h"
 #include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/load_forms.h"
 
 namespace shardsim {
 
@@ -133,7 +135,7 @@ class WorkloadExpander {
 
   /// Such devices add their writes to any rate that the user has set.
   bool has_chatty_challenge() const {
-    return extra_writers_ > 0 && point_.source(kChattySetting) == ExpandingPoint::Source::challenge;
+    return extra_writers_ > 0 && point_.origin(kChattySetting).source == ValueSource::challenge;
   }
 
   /// Expands a shorthand that has no other effect.
@@ -250,7 +252,7 @@ class WorkloadExpander {
 
   /// The write requests per second of this many devices.
   double write_rate_of(double devices) const {
-    return devices / seconds(*parse_duration(point_.resolved("/time_series/interval")).value) /
+    return devices / seconds(*parse_duration(point_.resolved(kIntervalSetting)).value) /
            number("/time_series/write_devices");
   }
 
@@ -278,31 +280,39 @@ class WorkloadExpander {
     point_.assign(kArrivals, kProcess, process);
   }
 
+  /// Whether the devices' interval takes precedence over a rate that has replaced their load.
+  bool has_interval_over(std::string_view rate) const {
+    return has(kDevicesSetting) && has(kIntervalSetting) && has(rate) &&
+           point_.origin(kIntervalSetting) >= point_.origin(rate);
+  }
+
   bool expand_total_rate(std::string_view shorthand, const RateByOperation& rates) {
     if (point_.resolved(kProcess).text == "closed_loop" && !point_.displace(shorthand, kArrivals))
       return false;
     write_long_form_of_arrivals();
     const double total = total_of(rates);
     if (point_.expand(shorthand, kRateTarget, exact_json_number(total))) return true;
+    // A challenge's interval has scaled the rate; see scale_rate_with_devices().
+    if (has_interval_over(kRateTarget) &&
+        point_.origin(kIntervalSetting).source != ValueSource::challenge)
+      point_.record_loss(kIntervalSetting, kRateTarget, kRateTarget);
     if (!has(kDevicesSetting) || !has_chatty_challenge()) return false;
     multiply_rate(kChattySetting, total / (total - write_rate_of(extra_writers_)));
     return true;
   }
 
   void multiply_rate(std::string_view shorthand, double factor) {
-    JsonValue rate = has(kRateTarget) ? *point_.find(kRateTarget) : point_.resolved(kRateTarget);
+    const JsonValue rate =
+        has(kRateTarget) ? *point_.find(kRateTarget) : point_.resolved(kRateTarget);
     const bool is_closed = has(kArrivals) && point_.resolved(kRateTarget).is_null();
-    RateSteps steps = parse_rate_steps(rate).value.value_or(RateSteps{});
+    const RateSteps steps = parse_rate_steps(rate).value.value_or(RateSteps{});
     if (is_closed || has("/workload/trace") || !steps.file.empty()) {
       return point_.add_error(shorthand,
                               "a closed loop, a trace or a file of rates has no rate to multiply",
                               "change its clients, speed or rates instead");
     }
-    for (RateStep& step : steps.steps) step.rate.per_second *= factor;
-    if (const std::optional<Rate> constant = parse_rate(rate).value)
-      rate = exact_json_number(constant->per_second * factor);
     write_long_form_of_arrivals();
-    point_.assign(shorthand, kRateTarget, steps.has_schedule() ? json_of(steps) : rate);
+    point_.assign(shorthand, kRateTarget, scaled_rate_value(rate, factor));
   }
 
   /// The mix gives the queries per regular write. The extra writes of chatty devices add none.
@@ -359,11 +369,13 @@ class WorkloadExpander {
     const char* shorthand = kOperationRatesSetting;
     if (has(kDevicesSetting)) {
       if (!sets_mix) return expand_device_rate_by_mix();
-      if (point_.displace(kDevicesSetting, "/workload/rates/write"))
+      constexpr const char* kWrites = "/workload/rates/write";
+      if (point_.displace(kDevicesSetting, kWrites))
         (*rates)["write"] = write_rate_of(keys_ + extra_writers_);
       else if (has_chatty_challenge())
         (*rates)["write"] += write_rate_of(extra_writers_);
-      if (point_.source(kDevicesSetting) > point_.source(shorthand)) shorthand = kDevicesSetting;
+      if (has_interval_over(kWrites)) point_.record_loss(kIntervalSetting, kWrites, kWrites);
+      if (point_.origin(kDevicesSetting) > point_.origin(shorthand)) shorthand = kDevicesSetting;
     }
     if (total_of(*rates) == 0)
       return point_.add_error(kOperationRatesSetting, "no operation has a rate above 0");
@@ -406,11 +418,12 @@ class WorkloadExpander {
   /// lowest precedence.
   void drop_surplus_follower_setting() {
     std::array settings{kFollowerExponentTarget, kMeanFollowersSetting, kCelebritySetting};
-    std::ranges::stable_sort(settings, {}, [&](const char* s) { return point_.source(s); });
-    if (point_.source(settings.front()) == point_.source(settings.back())) {
+    std::ranges::stable_sort(settings, {}, [&](const char* s) { return point_.origin(s); });
+    if (point_.origin(settings.front()) == point_.origin(settings.back())) {
       point_.add_error(kFollowerExponentTarget, "follows from the mean and the celebrity",
                        "keep only two of the three");
     }
+    point_.record_loss(settings.front(), settings.back());
     point_.remove(settings.front());
   }
 
@@ -471,9 +484,8 @@ void expand_workload_shorthands(ExpandingPoint& point, const JsonValue& shorthan
 }
 
 std::optional<Problem> contradicting_default_warning(const JsonValue& point) {
-  constexpr const char* kInterval = "/time_series/interval";
   const auto has = [&](const char* setting) { return value_at(point, setting) != nullptr; };
-  if (!has(kInterval) || !has("/system") || point.find("system")->text != "time_series" ||
+  if (!has(kIntervalSetting) || !has("/system") || point.find("system")->text != "time_series" ||
       has("/workload/trace"))
     return {};
   std::vector<std::string_view> defaults;
@@ -482,11 +494,27 @@ std::optional<Problem> contradicting_default_warning(const JsonValue& point) {
   if (has(kKeyCountTarget) && !has("/workload/arrivals"))
     defaults.emplace_back("the request rate does not follow from their number");
   if (defaults.empty()) return {};
-  return Problem{Problem::Kind::warning, kInterval,
-                 fmt::format("devices write every {}, but by default {}",
-                             value_at(point, kInterval)->text, fmt::join(defaults, ", and ")),
-                 "/time_series/devices gives equal devices and their rate, in place of the key "
-                 "count and the arrival rate"};
+  return Problem{
+      Problem::Kind::warning, kIntervalSetting,
+      fmt::format("devices write every {}, but by default {}",
+                  value_at(point, kIntervalSetting)->text, fmt::join(defaults, ", and ")),
+      "/time_series/devices gives equal devices and their rate, in place of the key "
+      "count and the arrival rate"};
+}
+
+std::optional<Problem> retention_in_minutes_warning(const JsonValue& point) {
+  for (const char* setting : {"/time_series/retention", "/analytics/retention"}) {
+    const JsonValue* retention = value_at(point, setting);
+    if (retention == nullptr) continue;
+    std::string_view unit = retention->text;
+    const std::optional<Decimal> number = consume_leading_decimal(unit);
+    if (!number || trimmed(unit) != "m") continue;
+    const double count = decimal_to_double(*number);
+    return Problem{Problem::Kind::warning, setting,
+                   compact_json_text(*retention) + " means minutes",
+                   fmt::format(R"(write "{}min", or "{}d" for months)", count, 30 * count)};
+  }
+  return {};
 }
 
 }  // namespace shardsim

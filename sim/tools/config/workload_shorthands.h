@@ -14,6 +14,7 @@ namespace shardsim {
 class ExpandingPoint;
 
 inline constexpr const char* kDevicesSetting = "/time_series/devices";
+inline constexpr const char* kIntervalSetting = "/time_series/interval";
 inline constexpr const char* kChattySetting = "/time_series/chatty";
 inline constexpr const char* kCelebritySetting = "/feed/followers/celebrity";
 inline constexpr const char* kOperationRatesSetting = "/workload/rates";
@@ -40,5 +41,7 @@ void expand_workload_shorthands(ExpandingPoint& point, const JsonValue& shorthan
 
 /// A warning if a default contradicts a value in the expanded config of a point.
 std::optional<Problem> contradicting_default_warning(const JsonValue& point);
+/// A warning if its retention is written like "6m", which is minutes.
+std::optional<Problem> retention_in_minutes_warning(const JsonValue& point);
 
 }  // namespace shardsim

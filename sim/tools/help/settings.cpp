@@ -43,7 +43,7 @@ Json shorthand_schema(const FieldRow& row) {
             {"pattern", quantity_schema_regex("size")},
             {"description", row.meaning}};
   }
-  if (row.pointer == kShardCountSetting) {
+  if (row.pointer == kShardCountSetting || row.pointer == kLabVnodesSetting) {
     return {{"type", "integer"}, {"minimum", 1}, {"description", row.meaning}};
   }
   // Editors complete the names in `enum`; the pattern accepts them in any case.
@@ -66,6 +66,10 @@ void allow_short_forms_in_schema(Json& schema) {
   time.erase("description");
   allow(service, time);
   if (!schema.contains(schema_pointer_of_setting(kMitigationListSetting))) return;
+  const Json per_core{{"type", "string"}, {"pattern", fmt::format("^[0-9].*{}$", kPerCoreSuffix)}};
+  allow(schema[schema_pointer_of_setting(kThrottleSetting)], per_core);
+  allow(schema[schema_pointer_of_setting(kReceiveThrottleSetting)],
+        Json{{"anyOf", Json::array({per_core, Json{{"const", kSameAsThrottle}}})}});
   const Json::json_pointer at = schema_pointer_of_setting(kMitigationListSetting);
   allow(schema[at]["items"], Json{{"const", "none"}});
   allow(schema[at], Json{{"$ref", "#" + at.to_string() + "/anyOf/0/items"}});
@@ -149,7 +153,11 @@ Document resolved_settings_document(const ConfigFile& config) {
       read_scenario(config.points.front().config, config.file, config.folder, *config.registries);
   DataTable table{{{"setting"}, {"value"}, {"from"}}};
   for (const ResolvedValue& v : read.report.values) {
-    table.rows.push_back({v.pointer, v.value, v.origin});
+    std::string origin = v.origin;
+    for (const SuppliedSetting& supplied : read.report.supplied) {
+      if (origin == "default" && is_within(v.pointer, supplied.setting)) origin = supplied.by;
+    }
+    table.rows.push_back({v.pointer, v.value, origin});
   }
   return untruncated_table_document(std::move(table));
 }

@@ -103,7 +103,9 @@ constexpr std::string_view kResultSchema =
     "properties": {
     "settings": {"type": "object", "description": "The config with shorthands and no defaults."},
     "overrides": {"type": "array", "items": {"type": "string"},
-      "description": "The settings that came from a sweep or the command line."}}},
+      "description": "The settings that came from a sweep or the command line."},
+    "origins": {"type": "object",
+      "description": "The settings that a built-in problem assumed, and the precedence of all."}}},
   "sharding": {"type": "object",
     "description": "The sharding plan of a config with several tables. Only --json prints it."},
   "run": {"type": "object",

@@ -11,14 +11,15 @@
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/config/value_origin.h"
 #include "sim/products/products.h"
 #include "sim/scenario/product_defaults.h"
 #include "sim/tools/assessment/not_modeled.h"
-#include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/event_text.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/tools/runs/stated_values.h"
 #include "sim/tools/settings/schema_settings.h"
 
 namespace shardsim {
@@ -49,6 +50,7 @@ class ConfigFormatter {
                                 std::ranges::any_of(config.points, &Point::has_events)) {
     std::ranges::copy(config_.settings_varying_across_sweep(), std::back_inserter(varied_));
     if (std::ranges::count(varied_, "/product") == 0 && !has_schema()) add_derived_variations();
+    stated_ = stated_values_of(config_, [this](std::string_view s) { return is_swept(s); });
   }
 
   std::string describe_simulated_setup() const {
@@ -72,49 +74,31 @@ class ConfigFormatter {
     return join_with_commas(parts) + (events.empty() ? "" : "; " + events);
   }
 
-  /// The sizes and rates of a config with challenges, as --set names them: "nodes=30,
-  /// devices=100k".
-  std::string describe_given_numbers() const {
-    const Point& point = config_.points.front();
-    if (config_.challenges.empty() || !point.given) return {};
-    const JsonValue given = parse_json(*point.given, config_.file);
-    const auto given_value = [&](std::string_view setting) {
-      return value_at(given, fmt::format("/settings{}", setting));
-    };
-    std::vector<std::string> parts;
-    for (const ShortSettingName& entry : short_setting_names()) {
-      const std::string setting =
-          full_setting_name(std::string{entry.name}, setting_as_text("/system"));
-      const JsonValue* value = given_value(setting);
-      const bool has_rates =
-          setting == kRateTarget && given_value(kOperationRatesSetting) != nullptr;
-      if ((value == nullptr && !has_rates) || is_within(setting, "/store") ||
-          is_within(setting, "/clients") || is_swept(setting))
-        continue;
-      // Of a shorthand and its target, either may have overridden the other.
-      const auto is_given_target = [&](std::string_view target) {
-        return is_either_shorthand_for_other(setting, target) && given_value(target) != nullptr;
-      };
-      const auto contains_it = [&](std::string_view target) { return is_within(setting, target); };
-      if (std::ranges::any_of(kShorthandTargets, contains_it))
-        value = value_at(point.config, setting);
-      if (value != nullptr && parse_any_quantity(*value) &&
-          std::ranges::none_of(kShorthandTargets, is_given_target))
-        append_unique(parts, fmt::format("{}={}", entry.name, value->text));
-    }
-    const JsonValue* size = given_value(kDataSizeSetting);
-    if (size != nullptr && !is_swept(kDataSizeSetting) && given_value(kKeyCountTarget) == nullptr)
-      parts.push_back("data_size=" + size->text);
-    const JsonValue* rate = given_value(kRateTarget);
-    const JsonValue* used = value_at(point.config, kRateTarget);
-    const bool rate_replaces_devices = given_value(kDevicesSetting) != nullptr && rate != nullptr &&
-                                       used != nullptr && rate->text == used->text;
-    return join_with_commas(parts) +
-           (rate_replaces_devices ? "; the load follows rate, not devices and interval" : "");
+  std::string describe_given_values() const {
+    std::vector<std::string> parts = stated_.given;
+    if (stated_.has_given_mix && shows_mix() &&
+        (stated_.has_mix_from_option || !config_.challenges.empty()))
+      parts.push_back(describe_operation_mix());
+    if (parts.empty() || !stated_.rate_replaces_devices) return join_with_commas(parts);
+    return join_with_commas(parts) + "; the load follows rate, not devices and interval";
+  }
+
+  /// Empty unless `shards` gives nodes that form no replica sets.
+  std::string describe_shards_without_replica_sets() const {
+    const std::string sets = setting_as_text("/store/replication/replica_sets");
+    if (stated_.shards.empty() || sets.empty() || sets == "dedicated" ||
+        scenario_->system_properties().replicas == 1)
+      return {};
+    return fmt::format(
+        "Note: shards={0} gives {1} nodes, and each node is a shard; for {0} replica sets, add "
+        "--set store.replication.replica_sets=dedicated",
+        stated_.shards, scenario_->cluster.nodes);
   }
 
   std::string describe_assumed_defaults() const {
-    std::vector<std::string> parts;
+    std::vector<std::string> parts = stated_.assumed;
+    if (!parts.empty() && !stated_.has_given_mix && shows_mix() && !is_default(kMixTarget))
+      parts.push_back(describe_operation_mix());
     const auto add = [&](std::string_view setting, const std::string& text) {
       if (is_default(setting) && !text.empty()) parts.push_back(text);
     };
@@ -513,12 +497,21 @@ class ConfigFormatter {
            (hottest > 0 ? fmt::format(" (hottest key {})", format_percent(hottest)) : "");
   }
 
+  /// The first point of a selection may have a challenge's mix instead.
+  bool shows_mix() const {
+    const JsonValue* mix = value_at(config_.points.front().config, kMixTarget);
+    return !is_swept(kMixTarget) && !replays_trace() &&
+           (mix == nullptr || origin_of(*mix).source != ValueSource::challenge);
+  }
+
   std::string describe_operation_mix() const {
     const ResolvedValue* v = find_setting("/workload/mix");
     std::vector<std::string> shares;
-    for (const auto& [name, share] : parse_json(v == nullptr ? "{}" : v->value, "mix").members) {
-      shares.push_back(fmt::format("{:.3g}% {}", 100 * share.number(), name));
-    }
+    const JsonValue mix = parse_json(v == nullptr ? "{}" : v->value, "mix");
+    double total = 0;
+    for (const auto& [name, share] : mix.members) total += share.number();
+    for (const auto& [name, share] : mix.members)
+      shares.push_back(fmt::format("{:.3g}% {}", 100 * share.number() / total, name));
     return fmt::format("{}", fmt::join(shares, " + "));
   }
 
@@ -562,6 +555,7 @@ class ConfigFormatter {
   std::vector<ResolvedValue> values_;
   std::vector<std::string> varied_;
   bool challenges_have_events_;  ///< `run_` does not show their effects
+  StatedValues stated_;
 };
 
 }  // namespace
@@ -576,10 +570,11 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
   const bool is_search = !searched.empty();
   const ConfigFormatter setup{config, first_run, std::move(searched)};
   const std::string assumed = setup.describe_assumed_defaults();
-  const std::string given = is_search ? "" : setup.describe_given_numbers();
+  const std::string given = is_search ? "" : setup.describe_given_values();
   return doc.title(config.name + ": " + setup.describe_simulated_setup())
-      .text(given.empty() ? "" : "Given (--set changes them): " + given)
+      .text(given.empty() ? "" : "Given: " + given)
       .text(assumed.empty() ? "" : "Assumed: " + assumed)
+      .text(is_search ? "" : setup.describe_shards_without_replica_sets())
       .append(not_modeled_document(omissions_of(config)))
       .text(config.question.empty() ? "" : "Question: " + config.question);
 }

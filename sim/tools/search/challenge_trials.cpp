@@ -10,6 +10,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/config/load_forms.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/ranking/scorecard.h"
@@ -42,8 +43,10 @@ bool fails_at_any_load(const MetricValues& run) {
 
 }  // namespace
 
-ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set) {
-  ConfigOverrides overrides{.set = config.set, .seed = {}, .built_in = true};
+ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
+                                SweepValues trial) {
+  ConfigOverrides overrides{
+      .set = config.set, .seed = {}, .built_in = true, .trial = std::move(trial)};
   overrides.set.insert(overrides.set.end(), set.begin(), set.end());
   // The text of a result has its challenge applied; the file also has the settings as given.
   if (config.resolved) return load_config(config.file, overrides, *config.registries);
@@ -89,6 +92,9 @@ ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
         config.file, kSearchedRate));
   }
   configured_rate_ = rate / config.points[point].challenge_rate_factor;
+  const JsonValue* steps = value_at(config.points[point].config, kSearchedRate);
+  unit_rate_ = steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
+                                                     : JsonValue::of_number("1");
   challenges_ = {first.challenge.name};
   // Those that can end the search at once come early.
   std::vector<std::string> later;
@@ -114,9 +120,13 @@ void ChallengeTrials::attach_to(LimitSearch& search) {
 }
 
 Scenario ChallengeTrials::scenario_at(const ChallengeTrial& trial) const {
-  std::vector<std::string> set{
-      fmt::format("{}={}", kSearchedRate, options_.rate ? options_.rate->per_second : trial.load)};
-  if (options_.rate) set.push_back(fmt::format("/cluster/nodes={}", trial.load));
+  SweepValues load;
+  load.emplace_back(
+      kSearchedRate,
+      scaled_rate_value(unit_rate_, options_.rate ? options_.rate->per_second : trial.load));
+  if (options_.rate)
+    load.emplace_back("/cluster/nodes", JsonValue::of_number(fmt::format("{}", trial.load)));
+  std::vector<std::string> set;
   if (!config_.challenges.empty()) {
     set.push_back(fmt::format("/select/challenges=[{}]",
                               compact_json_text(JsonValue::of_string(trial.challenge))));
@@ -124,7 +134,7 @@ Scenario ChallengeTrials::scenario_at(const ChallengeTrial& trial) const {
   // Another design may be invalid at this size.
   if (const std::string* name = selected_value(design_, kPointName))
     set.push_back(fmt::format("/select/designs=[{}]", *name));
-  const ConfigFile changed = config_with_settings(config_, set);
+  const ConfigFile changed = config_with_settings(config_, set, std::move(load));
   const auto identity = [&](Selection values) {
     std::erase_if(values, [&](const auto& v) {
       return v.first == kSearchedRate || (options_.rate && v.first == "/cluster/nodes");

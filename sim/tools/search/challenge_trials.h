@@ -11,7 +11,9 @@
 namespace shardsim {
 
 /// The config with further options of the form SETTING=VALUE, exactly as `run --set` reads it.
-ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set);
+/// For `trial`, see ConfigOverrides.
+ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
+                                SweepValues trial = {});
 
 /// The number of consecutive points that belong to one design: its challenges times its seeds.
 std::size_t runs_per_design(const ConfigFile& config);
@@ -50,6 +52,7 @@ class ChallengeTrials {
   Selection design_;
   std::vector<std::string> challenges_;  ///< in the order of their first runs
   double configured_rate_{};
+  JsonValue unit_rate_;  ///< the configured rate or its steps, scaled to a mean of 1/s
   double first_load_{};
   std::vector<ChallengeTrial> finished_;
   std::vector<MetricValues> harms_;  ///< the flag_metrics() of each of `finished_`

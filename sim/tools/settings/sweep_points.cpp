@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sim/config/json_file.h"
+#include "sim/config/value_origin.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/settings/top_settings.h"
 
@@ -76,9 +77,10 @@ class SweepReader {
                                 const JsonValue& sweep) {
     if (!names.is_array() || !std::ranges::all_of(names.elements, &JsonValue::is_string))
       return errors_.add(names, "/sweep/names", "must be a list of texts");
-    const auto is_from_option = [](const auto& member) { return !member.second.origin.empty(); };
     for (const auto& [name, block] : sweep.members) {
-      if (name != "also" && std::ranges::any_of(block.members, is_from_option)) return;
+      if (name != "also" &&
+          std::ranges::any_of(block.members, is_from_option, &SweepValues::value_type::second))
+        return;
     }
     if (names.elements.size() != points.size()) {
       return errors_.add(names, "/sweep/names",

@@ -58,8 +58,12 @@ struct ConfigOverrides {
   bool built_in{};
   /// Adds each registered plug-in that the config does not name to the sweep's `also`.
   bool add_plugins{};
+  bool is_design_problem{};  ///< internal: the text is that of a built-in one
+  /// Internal: the node count and the total rate to which a search scales each point. Its
+  /// challenges apply after that.
+  std::vector<std::pair<std::string, JsonValue>> trial{};
 
-  bool changes_settings() const { return !set.empty() || !values.empty(); }
+  bool changes_settings() const { return !set.empty() || !values.empty() || !trial.empty(); }
 };
 
 /// The values that the options set, by JSON pointer. If two set the same setting, the later one

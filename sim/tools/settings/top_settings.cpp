@@ -35,6 +35,7 @@ constexpr JsonForm kValueLists{
 
 constexpr JsonForm kObjectOfFields{
     .type = "object", .schema = R"({"type": "object", "additionalProperties": false})"};
+constexpr JsonForm kAnyObject{.type = "object", .schema = R"({"type": "object"})"};
 constexpr JsonForm kExtends{.type = "text or object",
                             .schema = R"({"type": ["string", "object"]})"};
 constexpr JsonForm kNamedChanges{
@@ -156,6 +157,9 @@ void TopSettings::describe(Fields& f) {
   f.json("select", select, kObjectOfFields,
          "Runs only some designs or challenges; --design and --challenge set it.",
          declare_fields_with_default_values<SelectSettings>);
+  f.json("origins", origins, kAnyObject,
+         "Written into stored configs: which values a built-in problem has assumed, and which take "
+         "precedence over others.");
 }
 
 }  // namespace shardsim

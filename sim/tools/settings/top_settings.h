@@ -45,6 +45,7 @@ struct TopSettings {
   const JsonValue* design{};
   const JsonValue* challenges{};  ///< read by read_challenges()
   const JsonValue* select{};      ///< read by PointSelector
+  const JsonValue* origins{};     ///< read by restore_stored_origins()
 
   void describe(Fields& f);
 };

@@ -10,6 +10,7 @@
 
 #include "sim/cluster/featured_metrics.h"
 #include "sim/config/renamed.h"
+#include "sim/config/value_origin.h"
 #include "sim/products/products.h"
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/comparison_tables.h"
@@ -257,7 +258,7 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
   if (may_lack_capacity && !capacity.empty() && !ranking.criteria.closed_loop &&
       std::ranges::none_of(ranking.scorecards, has_headroom)) {
     const JsonValue* cores = value_at(ranked.config.points[0].config, "/cluster/node/servers");
-    if (cores != nullptr && cores->origin.empty() && cores->text == "1")
+    if (cores != nullptr && !is_from_option(*cores) && cores->text == "1")
       lines.emplace_back("These nodes have only one core; --set cores=N gives them more");
     lines.push_back("To find the highest rate or, with --rate, the fewest nodes: " + capacity);
   }

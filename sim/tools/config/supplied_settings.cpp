@@ -1,0 +1,135 @@
+#include "sim/tools/config/supplied_settings.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/config/quantities.h"
+#include "sim/config/value_origin.h"
+#include "sim/products/products.h"
+#include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/shorthands.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr std::array<std::string_view, 2> kWorkloadPresets{"/workload/preset", "/workload/profile"};
+/// The workload does not know that this file replaces its keys, and so cannot warn of them.
+constexpr std::string_view kCatalogSetting = "/video/catalog";
+
+bool yields_to_suppliers(const JsonValue& value) {
+  return origin_of(value).source < ValueSource::supplied;
+}
+
+bool has_assumed_part(const JsonValue& value) {
+  return value.is_assumed ||
+         std::ranges::any_of(value.members, has_assumed_part, &SweepValues::value_type::second);
+}
+
+/// A problem keeps its cluster, replication factor and failure detection under any product.
+void append_facts_of_product(const JsonValue& config, const DatabaseProduct& product,
+                             std::vector<SuppliedSetting>& supplied) {
+  const JsonValue* throttle = value_at(config, kThrottleSetting);
+  const bool has_stated_throttle = throttle != nullptr && !yields_to_suppliers(*throttle);
+  for (const ProductFact& fact : product.facts) {
+    const bool is_of_moves = is_within(fact.setting, "/store/rebalance") && !has_stated_throttle;
+    if (is_of_moves ||
+        (is_within(fact.setting, "/store/replication") && !fact.setting.ends_with("/replicas")))
+      supplied.push_back({std::string{fact.setting}, "/product"});
+    if (is_of_moves && fact.setting == kThrottleSetting)
+      supplied.push_back({kReceiveThrottleSetting, "/product"});
+  }
+}
+
+std::vector<SuppliedSetting> settings_supplied_in(const JsonValue& config,
+                                                  const ConfigFile& source) {
+  JsonValue plain = config;
+  take_shorthands_from_config(plain);
+  ReadScenario read = read_scenario(plain, source.file, source.folder, *source.registries);
+  std::vector<SuppliedSetting> supplied = std::move(read.report.supplied);
+  if (read.scenario.study() != nullptr) return supplied;
+  append_facts_of_product(config, *read.scenario.cluster.product, supplied);
+  const auto& files = read.scenario.system_part<InputFiles>();
+  if (files.listed_topology() != nullptr && files.listed_data_bytes() > 0 &&
+      value_at(config, kKeyCountTarget) != nullptr)
+    supplied.push_back({kKeyCountTarget, "/store/shards"});
+  return supplied;
+}
+
+/// Rewrites assumed rates of operations as a rate and a mix, of which only one may yield.
+void split_assumed_rates(JsonValue& config) {
+  const JsonValue* rates = value_at(config, kOperationRatesSetting);
+  if (rates == nullptr || !yields_to_suppliers(*rates)) return;
+  JsonValue mix = *take_setting_from_config(config, kOperationRatesSetting);
+  Rate total{0};
+  for (auto& [name, value] : mix.members) {
+    const double per_s = parse_rate(value).value.value_or(Rate{0}).per_second;
+    value = with_source_location_of(JsonValue::of_number(text_of_real(per_s)), value);
+    total.per_second += per_s;
+  }
+  if (value_at(config, kMixTarget) == nullptr) set_value(config, kMixTarget, mix);
+  if (const JsonValue* process = value_at(config, "/workload/arrivals");
+      process && !process->is_object()) {
+    JsonValue arrivals = JsonValue::of_object_at(*process);
+    arrivals.members = {{"process", *process}};
+    set_value(config, "/workload/arrivals", std::move(arrivals));
+  }
+  if (value_at(config, kRateTarget) == nullptr)
+    set_value(config, kRateTarget,
+              with_source_location_of(JsonValue::of_string(text_of(total)), mix));
+}
+
+/// `form` is the supplied setting, or a shorthand for it.
+void settle_supplied_setting(JsonValue& config, const std::string& form,
+                             const SuppliedSetting& supplied, OverriddenValues& overridden) {
+  if (value_at(config, form) == nullptr) return;
+  const JsonValue value = *value_at(config, form);
+  const JsonValue* named = value_at(config, supplied.by);  // a product may name it for the user
+  const JsonValue supplier = named != nullptr ? *named : JsonValue{};
+  if (yields_to_suppliers(value)) {
+    take_setting_from_config(config, form);
+    overridden.push_back({form, value, supplied.by, supplier});
+    return;
+  }
+  // A distribution or a mix is one value, even if the user has changed only a part.
+  const bool is_one_value =
+      form == kMixTarget || form == kOperationRatesSetting || parse_durations(value).value;
+  for (const auto& [name, member] : value.members) {
+    if (is_one_value || !has_assumed_part(member)) continue;
+    settle_supplied_setting(config, form + "/" + escape_pointer_segment(name), supplied,
+                            overridden);
+  }
+  if (supplied.by == kCatalogSetting) {
+    overridden.push_back({form, value, supplied.by, supplier, "", true});
+  } else if (std::ranges::count(kWorkloadPresets, supplied.by) > 0 &&
+             origin_of(supplier) > origin_of(value)) {
+    overridden.push_back({supplied.by, supplier, form, value, supplied.setting});
+  }
+}
+
+}  // namespace
+
+bool names_workload_preset(const JsonValue& config) {
+  return std::ranges::any_of(kWorkloadPresets, [&](std::string_view setting) {
+    return value_at(config, setting) != nullptr;
+  });
+}
+
+void yield_to_supplied_settings(JsonValue& config, const ConfigFile& source,
+                                OverriddenValues& overridden) {
+  if (!has_assumed_part(config) && !names_workload_preset(config) &&
+      value_at(config, kCatalogSetting) == nullptr)
+    return;
+  for (const SuppliedSetting& supplied : settings_supplied_in(config, source)) {
+    const std::vector<std::string> shorthands = shorthands_for(supplied.setting);
+    if (std::ranges::count(shorthands, kOperationRatesSetting) > 0) split_assumed_rates(config);
+    settle_supplied_setting(config, supplied.setting, supplied, overridden);
+    for (const std::string& form : shorthands)
+      settle_supplied_setting(config, form, supplied, overridden);
+  }
+}
+
+}  // namespace shardsim
