@@ -9,18 +9,23 @@
 
 #include "models/analytics/analytics_service.h"
 #include "models/analytics/distinct_users.h"
+#include "models/store/config/store_guarantees.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {
 
 namespace {
 
-class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig> {
+class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>, public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
 
+  bool may_cache_reads() const override {
+    return has_cache_tier(store_) || config_.cache > Duration{0};
+  }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
     reject_key_layout_settings(settings, "analytics", "events");

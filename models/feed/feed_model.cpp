@@ -13,10 +13,12 @@
 #include <vector>
 
 #include "models/feed/feed_service.h"
+#include "models/store/config/store_guarantees.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
 #include "sim/cluster/derived_quantities.h"
 #include "sim/cluster/featured_metrics.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
@@ -30,10 +32,17 @@ namespace {
 class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                         public StatedAssumptions,
                         public DerivedQuantities,
-                        public FeaturedMetrics {
+                        public FeaturedMetrics,
+                        public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
 
+  bool may_cache_reads() const override {
+    return has_cache_tier(store_) || config_.cache > Duration{0};
+  }
+  bool guarantees_fresh_reads() const override {
+    return serves_only_fresh_reads(store_) && !may_cache_reads() && config_.fan_out == FanOut::read;
+  }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
     reject_key_layout_settings(settings, "feed", "tweets");

@@ -9,10 +9,12 @@
 #include <vector>
 
 #include "models/shard_lists/shard_list.h"
+#include "models/store/config/store_guarantees.h"
 #include "models/store/records/collections.h"
 #include "models/store/service.h"
 #include "models/store/store_model.h"
 #include "models/systems.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/system_fit.h"
 #include "sim/cluster/workload.h"
 #include "sim/config/readable.h"
@@ -184,9 +186,12 @@ class ShardListWorkload final : public DerivedWorkload {
   RandomStream shard_;
 };
 
-class KvStoreModel final : public StoreModel, public WorkloadMapping {
+class KvStoreModel final : public StoreModel, public WorkloadMapping, public ReadGuarantees {
  public:
   using StoreModel::StoreModel;
+
+  bool may_cache_reads() const override { return has_cache_tier(store_); }
+  bool guarantees_fresh_reads() const override { return serves_only_fresh_reads(store_); }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<KvStore>(store_, input);
   }

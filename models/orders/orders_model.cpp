@@ -9,7 +9,9 @@
 
 #include "models/orders/orders_service.h"
 #include "models/orders/orders_workload.h"
+#include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
 
@@ -17,10 +19,17 @@ namespace shardsim {
 
 namespace {
 
-class OrdersModel final : public ModelByRows<Orders, OrdersConfig>, public StatedAssumptions {
+class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
+                          public StatedAssumptions,
+                          public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
 
+  bool may_cache_reads() const override { return has_cache_tier(store_); }
+  bool guarantees_fresh_reads() const override {
+    return serves_only_fresh_reads(store_) && config_.by_customer != OrderIndex::later &&
+           config_.by_order != OrderIndex::later && config_.by_time != OrderIndex::later;
+  }
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.set_cluster(cluster);
     settings.add(config_);

@@ -8,8 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
 #include "models/time_series/time_series_service.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 
 namespace shardsim {
@@ -17,10 +19,15 @@ namespace shardsim {
 namespace {
 
 class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
-                              public StatedAssumptions {
+                              public StatedAssumptions,
+                              public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
 
+  bool may_cache_reads() const override { return has_cache_tier(store_); }
+  bool guarantees_fresh_reads() const override {
+    return serves_only_fresh_reads(store_) && config_.roll_ups.empty();
+  }
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.auto_salts.set(4 * cluster.nodes);
     settings.add(config_);

@@ -10,9 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
 #include "models/systems.h"
 #include "models/video/video_service.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
@@ -23,10 +25,21 @@ namespace shardsim {
 
 namespace {
 
-class VideoModel final : public ModelByRows<VideoService, VideoConfig>, public StatedAssumptions {
+class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
+                         public StatedAssumptions,
+                         public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
 
+  bool may_cache_reads() const override {
+    return has_cache_tier(store_) || config_.top_refresh > Duration{0};
+  }
+  bool guarantees_fresh_reads() const override {
+    return serves_only_fresh_reads(store_) && !may_cache_reads() &&
+           config_.view_batch == Duration{0} &&
+           std::ranges::none_of(VideoConfig::kOrders,
+                                [this](VideosBy by) { return config_.is_index_asynchronous(by); });
+  }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
     reject_key_layout_settings(settings, "video", "videos");

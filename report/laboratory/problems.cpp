@@ -129,6 +129,7 @@ std::string run_cell(std::string_view request,
                       .metrics = MetricValues{RunMetrics{result.metrics}, {}}};
   ScorecardCell judged = judge_challenge_run(run);
   judged.point = 0;
+  judged.is_applicable = cell.config.notes.inapplicable.empty();
   const Ranking ranking{.points = {{.values = run.point, .runs = {&run}}}};
   return json_text(PageJson{{"metrics", result.metrics},
                             {"holds", judged.holds()},

@@ -74,8 +74,8 @@ TEST_F(ScorecardCommand, InstantMigrationForwardsTheWritesInFlight) {
     "store": { "rebalance": { "instant": true } },
     "designs": { "salted": { "partition_by": "client", "analytics": { "salts": 16 } } },
     "challenges": { "double": { "adapt": "0s", "events": [{ "add_nodes": 10 }] } } })";
-  EXPECT_TRUE(
-      has_printed(run_with({"--design", "salted", "--challenge", "double"}), "no stale reads"));
+  EXPECT_TRUE(has_printed(run_with({"--design", "salted", "--challenge", "double"}),
+                          "fresh reads not guaranteed"));  // none was stale
 }
 
 TEST_F(ScorecardCommand, SaysThatARateReplacesThatOfTheDevices) {
@@ -250,6 +250,36 @@ TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
 
 TEST_F(ScorecardCommand, LimitOnRunsCountsDesignsAndChallenges) {
   EXPECT_TRUE(has_printed(say({"run", "kv_store", "--seeds", "10000"}), "makes 600000 runs"));
+}
+
+TEST_F(ScorecardCommand, PriceDeniesStaleReadsOnlyIfTheSettingsExcludeThem) {
+  const auto price_with = [](const std::vector<std::string>& settings) {
+    std::vector<std::string> options{"--design", "jump",       "--challenge", "normal",
+                                     "--set",    "replicas=3", "--set",       R"(mix={"get": 1})"};
+    for (const std::string& setting : settings) options.insert(options.end(), {"--set", setting});
+    return run_with(options);
+  };
+  EXPECT_TRUE(has_printed(price_with({"consistency=QUORUM"}), "no stale reads"));
+  EXPECT_TRUE(has_printed(price_with({"consistency.reads=ONE"}), "fresh reads not guaranteed"));
+  EXPECT_TRUE(has_printed(price_with({"mitigations=front_cache"}), "fresh reads not guaranteed"));
+  EXPECT_TRUE(has_printed(price_with({"system=video", "video.by_tag=global"}), "no stale reads"));
+  EXPECT_TRUE(has_printed(price_with({"system=video", "video.by_tag=async"}),
+                          "fresh reads not guaranteed"));
+}
+
+TEST_F(ScorecardCommand, FlushIsNotApplicableToADesignWithoutACache) {
+  const Spoken said = run_with(
+      {"--set", R"(challenges={"flush": {"events": [{"flush_caches": ["all"]}]}})", "--set",
+       R"(designs={"plain": {}, "cached": {"mitigations": "front_cache", "store": {"caches": {}}}})"});
+  EXPECT_TRUE(has_printed(said, "flush n/a "));
+  EXPECT_TRUE(has_printed(said, "the 1 applicable challenge,"));
+  const auto designs =
+      nlohmann::json::parse(read_entire_file("results/c/summary.json"))["scorecards"][0]["designs"];
+  EXPECT_EQ(designs[0]["cells"][1]["state"], "holds");
+  EXPECT_EQ(designs[0]["cells"][1]["applicable"], false);
+  EXPECT_EQ(designs[1]["cells"][1]["applicable"], true);
+  ASSERT_EQ(say({"report", "results/c", "--metric", "p99", "--data", "data.json"}).status, 0);
+  EXPECT_NE(read_entire_file("data.json").find(R"("text":"n/a")"), std::string::npos);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "models/store/config/store_guarantees.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -11,12 +12,6 @@ namespace {
 
 /// Bounds the cost of a scan while a replica is down, and thus lacks every new write.
 constexpr std::size_t kMaxProbesPerKey = 16;
-
-bool allows_stale_reads(const ReplicationConfig& config) {
-  if (!config.any_replica_serves_reads()) return false;
-  return !config.is_leaderless() || config.has_regional_level() || config.repair.sloppy_quorum ||
-         config.read_quorum + config.write_quorum <= config.max_replicas();
-}
 
 }  // namespace
 

@@ -379,6 +379,7 @@ class ConfigReader {
     auto& [scenario, report] = reading;
     if (report.errors.empty()) {
       if (!fit_.admit_challenge(point, scenario)) return;
+      fit_.note_read_guarantees(point, scenario);
       fit_.allow_for_failover(point, reading);
     }
     suggest_plugin_options(report.errors, config, registries_,

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
@@ -80,6 +81,15 @@ std::string why_cluster_cannot_face(const EventConfig& event, const Scenario& sc
   if (!is_valid_with(1) && is_valid_with(TopologyConfig{}.zones))
     return "the cluster has only one zone, whose outage no design survives";
   return {};
+}
+
+bool strikes_only_caches(const NamedChallenge& challenge) {
+  const auto is_of_caches = [](const JsonValue& event) {
+    return event.find("flush_caches") != nullptr || event.find("crash_caches") != nullptr;
+  };
+  const JsonValue* events = find_swept_value(challenge.changes, "/events");
+  return events != nullptr && challenge.changes.size() == 1 && !events->elements.empty() &&
+         std::ranges::all_of(events->elements, is_of_caches);
 }
 
 }  // namespace
@@ -167,6 +177,15 @@ bool ProblemFit::admit_challenge(const Point& point, const Scenario& scenario) {
   }
   if (!reason.empty()) impossible_.try_emplace(point.challenge, reason);
   return reason.empty();
+}
+
+void ProblemFit::note_read_guarantees(const Point& point, const Scenario& scenario) {
+  if (!scenario.challenge.on || scenario.study() != nullptr) return;
+  const auto& reads = scenario.system_part<ReadGuarantees>();
+  if (reads.guarantees_fresh_reads()) config_.notes.with_fresh_reads.insert(point.values);
+  const auto challenge = std::ranges::find(challenges_, point.challenge, &NamedChallenge::name);
+  if (challenge != challenges_.end() && strikes_only_caches(*challenge) && !reads.may_cache_reads())
+    config_.notes.inapplicable.insert(point.values);
 }
 
 void ProblemFit::finish(std::vector<Problem>& errors) {

@@ -25,6 +25,8 @@ class ProblemFit {
   void allow_for_failover(Point& point, ReadScenario& read);
   /// False if the cluster cannot face the point's challenge.
   bool admit_challenge(const Point& point, const Scenario& scenario);
+  /// Notes whether the point's challenge applies to its design, and what its reads guarantee.
+  void note_read_guarantees(const Point& point, const Scenario& scenario);
   /// Call it after the last point. It is an error if no point remains, or if only some clusters of
   /// a sweep can face a challenge.
   void finish(std::vector<Problem>& errors);

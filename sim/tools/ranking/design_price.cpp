@@ -33,7 +33,9 @@ class PriceWriter {
       (this->*add_parts)();
       if (parts_.size() == before) unpaid_.emplace_back(kind);
     };
-    add(&PriceWriter::add_stale_reads, "no stale reads");
+    const bool is_fresh =
+        std::ranges::all_of(design_.cells, &ScorecardCell::guarantees_fresh_reads);
+    add(&PriceWriter::add_stale_reads, is_fresh ? "no stale reads" : "fresh reads not guaranteed");
     add_harms(false);
     add(&PriceWriter::add_lags, "no lag");
     add(&PriceWriter::add_machines, "no extra machines");

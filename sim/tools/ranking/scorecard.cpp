@@ -16,8 +16,11 @@ namespace {
 
 using CellState = ScorecardCell::State;
 
-ScorecardCell with_cause_of_failure(ScorecardCell cell, const ProblemNotes& notes) {
-  if (cell.run == nullptr || cell.utilization > 1 - kWantedHeadroom) return cell;
+ScorecardCell with_problem_notes(ScorecardCell cell, const ProblemNotes& notes) {
+  if (cell.run == nullptr) return cell;
+  cell.is_applicable = !notes.inapplicable.contains(cell.run->point);
+  cell.guarantees_fresh_reads = notes.with_fresh_reads.contains(cell.run->point);
+  if (cell.utilization > 1 - kWantedHeadroom) return cell;
   const ChallengeFailure failure = cell.run->metrics.challenge()->verdict.failure;
   const auto slow = notes.slow_failovers.find(cell.run->point);
   if (slow != notes.slow_failovers.end() &&
@@ -70,7 +73,7 @@ void find_limiting_challenge(ScoredDesign& design) {
   auto limiting = std::ranges::find_if_not(cells, &ScorecardCell::holds);
   design.holds = limiting == cells.end();
   const auto load = [](const ScorecardCell& c) {
-    return std::pair{!c.is_streaming, c.utilization};
+    return std::tuple{!c.is_streaming, c.is_applicable, c.utilization};
   };
   if (design.holds) limiting = std::ranges::max_element(cells, {}, load);
   design.limiting = static_cast<std::size_t>(limiting - cells.begin());
@@ -149,7 +152,7 @@ std::vector<Scorecard> scorecards_of(const Ranking& ranking, std::span<const Run
     cells.resize(card.challenges.size());
     ScorecardCell& cell =
         cells.begin()[std::ranges::find(card.challenges, challenge) - card.challenges.begin()];
-    keep_worst_seed(cell, with_cause_of_failure(judge_challenge_run(run), ranking.criteria.notes));
+    keep_worst_seed(cell, with_problem_notes(judge_challenge_run(run), ranking.criteria.notes));
     if (const std::size_t point = ranking.index_of(run.point); point < ranking.points.size())
       cell.point = point;
   }

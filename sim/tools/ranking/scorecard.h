@@ -5,6 +5,7 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,7 +16,8 @@
 //
 // 1. The first design that holds in every challenge with kWantedHeadroom.
 // 2. Otherwise, of those that hold, the one with the most headroom. It is *tight*.
-// 3. Otherwise none. The *closest* is the one that holds in the most challenges; ties go to one
+// 3. Otherwise none. The *closest* is the one with the fewest failed or skipped cells; ties go to
+// one
 //    that loses no data, then to fewer errors, then to the first.
 //
 // With several seeds, a design must hold under each, and its worst seed counts.
@@ -32,6 +34,9 @@ struct ProblemNotes {
   std::vector<std::string> impossible_challenges{};
   /// The line `Cause:` of each point whose failover outlasts its time to adapt.
   std::map<Selection, std::string> slow_failovers{};
+  /// The points whose challenge only strikes caches, of which their design has none.
+  std::set<Selection> inapplicable{};
+  std::set<Selection> with_fresh_reads{};  ///< the points whose settings guarantee them
 };
 
 /// One design in one challenge. The values are those of `run`.
@@ -59,6 +64,8 @@ struct ScorecardCell {
   std::string cause{};
   /// A join, leave or rebuild may take all spare capacity, so such a cell needs no headroom.
   bool is_streaming{};
+  bool is_applicable{true};  ///< see ProblemNotes
+  bool guarantees_fresh_reads{};
 
   bool holds() const { return state == State::holds; }
   bool has_headroom() const {
@@ -71,7 +78,7 @@ struct ScoredDesign {
   std::vector<ScorecardCell> cells{};  ///< for each of Scorecard::challenges
   bool holds{};                        ///< in every challenge
   /// The index of its first failed challenge or, if it holds, of that with the least headroom.
-  /// A streaming cell is that one only if all are.
+  /// A streaming or inapplicable cell is that one only if all are.
   std::size_t limiting{};
   bool is_baseline{};  ///< see RankingCriteria::baseline
 

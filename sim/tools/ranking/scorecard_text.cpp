@@ -65,7 +65,8 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
     cells.push_back({{"challenge", card.challenges[cells.size()]},
                      {"state", cell_state_name(cell.state)},
                      {"text", text.cell_text(cell)},
-                     {"reason", text.cell_reason(cell)}});
+                     {"reason", text.cell_reason(cell)},
+                     {"applicable", cell.is_applicable}});
     if (cell.run == nullptr || !cell.point) continue;
     cells.back().update({{"point", *cell.point},
                          {"file", cell.run->file.substr(cell.run->file.rfind('/') + 1)},
@@ -76,7 +77,8 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
                          {"resource", cell.resource},
                          {"errors", cell.errors},
                          {"errors_before", cell.errors_before},
-                         {"streaming", cell.is_streaming}});
+                         {"streaming", cell.is_streaming},
+                         {"fresh_reads_guaranteed", cell.guarantees_fresh_reads}});
   }
   return {{"name", text.name(index)},
           {"values", selection_json(design.values)},
@@ -139,6 +141,7 @@ std::string ScorecardText::title() const {
 std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped) return "-";
   if (!cell.holds() || !cell.point) return cell.brief_reason;
+  if (!cell.is_applicable) return "n/a";
   if (r_.criteria.rank_by.empty()) return fmt::format("{}%", whole_percent_used(cell));
   const double value = r_.points[*cell.point].mean(r_.metric);
   return std::isnan(value) ? "holds" : format_table_value(r_.metric, value);
@@ -165,6 +168,10 @@ std::string ScorecardText::legend() const {
                   by_metric ? metric_label(r_.metric) : "utilization of the busiest resource");
   std::size_t seeds = 0;
   for (const PointRuns& point : r_.points) seeds = std::max(seeds, point.runs.size());
+  const auto has_inapplicable_cell = [](const ScoredDesign& design) {
+    return !std::ranges::all_of(design.cells, &ScorecardCell::is_applicable);
+  };
+  if (std::ranges::any_of(card_.designs, has_inapplicable_cell)) text += "; n/a: it has no cache";
   if (seeds == 1) return text + "; 1 seed";
   return text + fmt::format("; {} of {} seeds, and a design must hold under each",
                             by_metric ? "the mean" : "the worst", seeds);
@@ -173,7 +180,16 @@ std::string ScorecardText::legend() const {
 /// "all 7 challenges"
 std::string ScorecardText::scope() const {
   const std::size_t count = card_.challenges.size();
-  if (count == 1) return challenge_list({0});
+  const auto applicable =
+      std::ranges::count_if(card_.designs[card_.chosen].cells, &ScorecardCell::is_applicable);
+  if (count == 1)
+    return challenge_list({0}) + (applicable == 0 ? " (not applicable without a cache)" : "");
+  if (card_.recommends() && std::cmp_less(applicable, count)) {
+    return "the " + format_counted_noun(static_cast<double>(applicable),
+                                        r_.criteria.omits_challenges
+                                            ? "selected, applicable challenge"
+                                            : "applicable challenge");
+  }
   if (r_.criteria.omits_challenges) return fmt::format("the {} selected challenges", count);
   if (!r_.criteria.notes.impossible_challenges.empty())
     return fmt::format("the {} possible challenges", count);

@@ -152,9 +152,7 @@ struct SectionRuns {
     }
     criteria.omits_challenges = !summary.value("/scorecards/0/all_challenges"_json_pointer, false);
     criteria.omits_designs = !summary.value("/scorecards/0/all_designs"_json_pointer, false);
-    const std::vector<std::string> none;
-    criteria.notes = {summary.value("/scorecards/0/notes"_json_pointer, none),
-                      summary.value("/scorecards/0/impossible_challenges"_json_pointer, none)};
+    criteria.notes = stored_problem_notes(summary, runs);
     criteria.unswept_challenge = common_challenge();
     const Ranking ranking = rank_designs(runs, criteria);
     const RankingSummary text = summarize_ranking(ranking);

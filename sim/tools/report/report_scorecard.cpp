@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
@@ -117,6 +118,26 @@ std::string latex_scorecards(const Json& section) {
 std::string scorecard_caption_facts(const Json& section) {
   return without_prefix(section.at("scorecards").at(0).value("legend", ""), "Cells: ") +
          "; shares are in percent, a cross marks a failure, and a dash a missing run";
+}
+
+ProblemNotes stored_problem_notes(const Json& summary, std::span<const RunRecord> runs) {
+  const std::vector<std::string> none;
+  ProblemNotes notes{summary.value("/scorecards/0/notes"_json_pointer, none),
+                     summary.value("/scorecards/0/impossible_challenges"_json_pointer, none)};
+  std::map<std::string, Selection> points;  // by file name
+  for (const RunRecord& run : runs) points[run.file.substr(run.file.rfind('/') + 1)] = run.point;
+  for (const Json& card : summary.value("scorecards", Json::array())) {
+    for (const Json& design : card.at("designs")) {
+      for (const Json& cell : design.at("cells")) {
+        const auto point = points.find(cell.value("file", ""));
+        if (point == points.end()) continue;
+        if (!cell.value("applicable", true)) notes.inapplicable.insert(point->second);
+        if (cell.value("fresh_reads_guaranteed", false))
+          notes.with_fresh_reads.insert(point->second);
+      }
+    }
+  }
+  return notes;
 }
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/ranking/scorecard.h"
 #include "sim/tools/values/run_record.h"
 
 // The scorecards of a report's section, in the form of scorecards_json().
@@ -26,5 +27,9 @@ std::string latex_scorecards(const nlohmann::ordered_json& section);
 
 /// What the caption of that table, or of the figure for a paper, must say.
 std::string scorecard_caption_facts(const nlohmann::ordered_json& section);
+
+/// The notes that the scorecards of a summary were made with, for ranking its runs again.
+ProblemNotes stored_problem_notes(const nlohmann::ordered_json& summary,
+                                  std::span<const RunRecord> runs);
 
 }  // namespace shardsim
