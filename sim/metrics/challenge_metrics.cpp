@@ -157,7 +157,7 @@ bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double fro
     const double end_s = operation["duration_s"].is_number()
                              ? start_s + operation["duration_s"].get<double>()
                              : to_s;
-    if (std::max(start_s, from_s) < std::min(end_s, to_s) && operation["moved_bytes"] != 0)
+    if (std::max(start_s, from_s) < std::min(end_s, to_s) && operation["planned_bytes"] != 0)
       return true;
   }
   return false;

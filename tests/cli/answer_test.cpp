@@ -80,6 +80,7 @@ TEST(Run, RunsEachPointForGivenReplications) {
   const InFreshFolder folder{"told"};
   std::ofstream{"moves.json"} << kMoves;
   const auto runs = [](std::vector<std::string> arguments) {
+    std::filesystem::remove_all("results");
     const Spoken said = say(std::move(arguments));
     EXPECT_EQ(said.err, "");
     return Json::parse(said.out)["points"].size();

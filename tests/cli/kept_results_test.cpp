@@ -67,6 +67,12 @@ TEST_F(KeptSweeps, WholeSweepOpensInAReportAndStillFindsItsInputFiles) {
   EXPECT_TRUE(has_printed(say({"run", "r/000_ring_normal.json"}), "bit-identical"));
 }
 
+TEST_F(KeptSweeps, WholeSweepSaysThatItRemovesKeptCellsOfOtherSettings) {
+  sweep({"--design", "ring", "--set", "nodes=5"});
+  sweep({"--design", "jump"});
+  EXPECT_TRUE(has_printed(sweep(), "replaced"));
+}
+
 TEST_F(KeptSweeps, SelectionKeepsTheCellsOfEarlierSelections) {
   sweep({"--design", "ring"});
   sweep({"--design", "jump"});

@@ -127,6 +127,30 @@ TEST_F(Precedence, TrialScalesTheResolvedLoadBeforeTheChallengeApplies) {
   EXPECT_EQ(number(config, "/cluster/nodes"), 9);
 }
 
+TEST_F(Precedence, FileReplacesOnlyWhatItsColumnsSupply) {
+  std::ofstream{"t.csv"} << "time,key\n0,a\n60,b\n";
+  const std::string trace =
+      R"("workload": {"trace": {"file": "t.csv", "columns": {"time": "time", "key": "key"}}})";
+  EXPECT_DOUBLE_EQ(share(cell("kv_store", {"mix.put=0.95"}, trace), "put"), 0.5);
+  std::ofstream{"s.csv"} << "shard,node\n1,a\n1,b\n2,b\n2,c\n";
+  const ConfigFile listed = cell("kv_store", {"store.shards.file=s.csv"});
+  EXPECT_EQ(number(listed, "/store/replication/replicas"), 2);
+  EXPECT_EQ(number(listed, "/store/replication/read_quorum"), 1);
+}
+
+TEST_F(Precedence, ChallengesIntervalScalesAStatedWriteRate) {
+  const ConfigFile config = cell("time_series", {R"(rates={"write": 100, "last": 7})"},
+                                 R"("challenges": {"alarm": {"interval": "1s"}})", "alarm");
+  EXPECT_NEAR(number(config, kRateTarget), 1007, 1e-6);
+}
+
+TEST_F(Precedence, CapacityNamesAChallengeThatOverridesItsRate) {
+  std::ofstream{"c.json"} << R"({"system": "kv_store", "cluster": {"nodes": 3},
+      "workload": {"arrivals": {"rate": 100}, "keys": {"count": 100}},
+      "challenge": {"min_requests": 0}, "challenges": {"normal": {}, "fixed": {"rate": 200}}})";
+  EXPECT_TRUE(has_printed(say({"capacity", "c.json", "--rate", "300"}), R"("fixed" overrides)"));
+}
+
 TEST_F(Precedence, NullThatRemovesNothingGetsAWarning) {
   EXPECT_TRUE(warns(cell("orders", {}, R"("challenges": {"zone_outage": null})"),
                     R"(did you mean "zone outage")"));
@@ -169,12 +193,11 @@ TEST_F(Precedence, HeaderTellsGivenFromAssumedAndOmitsWhatAFileReplaces) {
 }
 
 TEST_F(Precedence, VnodesReachTheLab) {
-  const auto metrics = [](const char* option, const char* value) {
-    return nlohmann::json::parse(say({"partition", "--keys", "1k", "--json", option, value}).out)
-        .at("metrics");
+  const auto output = [](const char* option, const char* value) {
+    return nlohmann::json::parse(say({"partition", "--keys", "1k", "--json", option, value}).out);
   };
-  EXPECT_EQ(metrics("--set", "vnodes=2"),
-            metrics("--strategies", "modulo,ring:virtual_nodes=2,jump"));
+  EXPECT_EQ(output("--over", "vnodes=2,3").at(0).at("result"),
+            output("--strategies", "modulo,ring:virtual_nodes=2,jump"));
 }
 
 TEST_F(Precedence, NamesWorkInAnySpellingAndMinutesOfRetentionGetAWarning) {

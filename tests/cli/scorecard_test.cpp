@@ -104,7 +104,8 @@ TEST_F(ScorecardCommand, CautionsIfTheRecommendedDesignBarelyMeetsABound) {
 TEST_F(ScorecardCommand, WarnsOfAnOptionThatAChallengeOverrides) {
   const Spoken said = run_with({"--design", "jump", "--over", "value_size=1,2", "--set",
                                 R"(challenges.large={"workload": {"value_size": 9}})"});
-  EXPECT_TRUE(has_printed(said, R"(it changes nothing in "large", which sets it to 9)"));
+  EXPECT_TRUE(has_printed(said, R"(it changes nothing in "large")"));
+  EXPECT_TRUE(has_printed(said, "sets it to 9"));
 }
 
 TEST_F(ScorecardCommand, ReportReadsASweepThatRemovesInheritedSettings) {
@@ -244,6 +245,7 @@ TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
   // The leaving node sends 25,400 records/s at 30 us, beside 10% for its requests.
   EXPECT_GT(cells[1]["utilization"], 0.8);
   EXPECT_EQ(cells[1]["streaming"], true);
+  EXPECT_TRUE(has_printed(said, "the headroom omits"));
   EXPECT_EQ(card["result"], "recommended");
   EXPECT_EQ(card["designs"][0]["headroom"], 1 - cells[0]["utilization"].get<double>());
 }

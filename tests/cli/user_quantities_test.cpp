@@ -349,10 +349,9 @@ TEST_F(UserQuantities, SuggestedValuesAndOptionsWork) {
       {"check c.json --sets nodes=4", "did you mean \"", "\"?", "check c.json {} nodes=4"}};
   for (const std::string set :
        {"workload.keys=200", "store.replication=2", "store.replication=raft", "workload=ycsb_a",
-        "workload.arrivals=500/s", "clients.hedge=true", "accept=/duration", "mix.get=95%",
-        "largest.share=40%", "'rate=1k qps'", "mitigations=front_cach", "strategy=rnig"}) {
-    std::string name = set.substr(0, set.find('='));
-    std::erase(name, '\'');
+        "workload.arrivals=500/s", "clients.hedge=true", "accept=/duration",
+        "mitigations=front_cach", "strategy=rnig"}) {
+    const std::string name = set.substr(0, set.find('='));
     mistakes.push_back({check + set, "did you mean ", "?", check + "'" + name + "={}'"});
   }
   for (const FirstGuess& m : mistakes) {

@@ -164,7 +164,9 @@ TEST_F(Words, ExplainDescribesASettingAMetricAndAValue) {
             "  weight.\n"
             "lab.strategies.#.virtual_nodes: whole number, 1 to 65536, default 128\n"
             "  Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node\n"
-            "  weight.\n");
+            "  weight.\n"
+            "lab.virtual_nodes: whole number\n"
+            "  Sets virtual_nodes of each of ./strategies that has them.\n");
   EXPECT_EQ(say({"explain", "chance"}).out,
             "chance (metrics)\n"
             "\n"

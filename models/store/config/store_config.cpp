@@ -116,7 +116,7 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
           inner.objection("file", "no file is named; give one, such as \"shards.csv\"");
         }
       });
-  for (const char* setting : {"/cluster/nodes", "/store/replication"})
+  for (const char* setting : {"/cluster/nodes", "/store/replication/replicas"})
     settings.supplies("shards", setting);
   if (shards.on && !shards.file.empty() && defaults_path_ != shards.path()) {
     defaults_path_ = shards.path();  // later passes must keep the user's values
@@ -127,6 +127,11 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
     } catch (const std::runtime_error&) {
       // an unreadable shard list is reported by validation_errors()
     }
+  }
+  if (listed_ != nullptr && listed_->product != ListedBy::others) {
+    for (const char* setting :
+         {"/store/replication/read_quorum", "/store/replication/write_quorum"})
+      settings.supplies("shards", setting);
   }
   if (cluster.node.product != named_product_) {
     named_product_ = cluster.node.product;

@@ -22,6 +22,7 @@
 #include "sim/tools/config/given_settings.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/listed_defaults.h"
+#include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/pinned_designs.h"
 #include "sim/tools/config/point_selection.h"
@@ -182,6 +183,7 @@ class ConfigReader {
     DesignedSweep sweep = apply_designs(sweep_points(top.sweep, config_.file, errors_.list), top,
                                         root, config_.columns, known_, errors_);
     unrecorded_ = std::move(sweep.unrecorded);
+    std::ranges::move(sweep.overridden, std::back_inserter(merged_.overridden));
     compares_designs_ = sweep.compares_all_designs;
     if (!sweep.replaces_designs.empty()) {
       config_.without_effect.push_back(
@@ -342,6 +344,8 @@ class ConfigReader {
       write_challenge_section(own, challenge, slo_);
       StatedSettings changed{own, given.overridden};
       resolver_.apply_challenge(changed, challenge);
+      if (states_own_load(challenge.changes))
+        append_unique(resolution_->challenges_with_own_load, challenge.name);
       Point point{.config = resolver_.expand(changed),
                   .values = with_challenge_name(plain.values, challenge.name),
                   .challenge = challenge.name};

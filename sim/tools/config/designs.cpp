@@ -56,6 +56,10 @@ class DesignExpander {
         }
       }
     } else {
+      for (const Design& design : designs_) {
+        if (only != nullptr && design.name.text == only->text)
+          record_swept_values_of(design, combinations);
+      }
       for (SweepValues& own : combinations) add_with_named_design(std::move(own), only);
     }
     for (const std::string& setting : recorded_) sweep_.unrecorded.erase(setting);
@@ -114,6 +118,15 @@ class DesignExpander {
         errors_.add(swept.second, "/sweep", fmt::format("the designs also set {}", swept.first),
                     "sweep it for one of them, with --set design=NAME");
       }
+    }
+  }
+
+  void record_swept_values_of(const Design& design, const std::vector<SweepValues>& combinations) {
+    for (const auto& value : design.values) {
+      const auto swept = [&](const SweepValues& own) { return find_swept_value(own, value.first); };
+      if (combinations.empty() || !std::ranges::all_of(combinations, swept)) continue;
+      sweep_.overridden.push_back(
+          {value.first, value.second, value.first, *swept(combinations.front())});
     }
   }
 

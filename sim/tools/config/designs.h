@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/tools/config/known_names.h"
+#include "sim/tools/config/overridden_values.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/settings/top_settings.h"
 
@@ -21,6 +22,8 @@ struct DesignedSweep {
   bool compares_all_designs{};
   /// The setting, if any, whose values from the command line are compared instead of the designs.
   std::string replaces_designs{};
+  /// The values of the config's one design that every combination replaces.
+  OverriddenValues overridden{};
 };
 
 /// A combination gets the design that its "/design" or else the config's `design` names, and its

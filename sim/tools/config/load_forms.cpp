@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
+#include <initializer_list>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -72,7 +74,7 @@ void write_other_rates(JsonValue& config, std::string_view pointer, ValueOrigin 
     share.text = fmt::format("{}", rate->per_second * share.number() / shares);
   const auto devices = origin_of_setting(config, kDevicesSetting);
   if (devices > total || devices >= origin) take_setting_from_config(members, "/write");
-  take_setting_from_config(config, kRateTarget);
+  if (total < origin) take_setting_from_config(config, kRateTarget);
   take_setting_from_config(config, kMixTarget);
   set_value(config, kOperationRatesSetting, as_kept_values(std::move(members), origin));
 }
@@ -82,6 +84,13 @@ void write_other_rates(JsonValue& config, std::string_view pointer, ValueOrigin 
 bool is_load_setting(std::string_view pointer) {
   return is_within(pointer, kRateTarget) || is_within(pointer, kMixTarget) ||
          is_within(pointer, kOperationRatesSetting);
+}
+
+bool states_own_load(const SweepValues& changes) {
+  return std::ranges::any_of(changes, [](const auto& change) {
+    return change.first == kDevicesSetting ||
+           (is_load_setting(change.first) && !is_within(change.first, kMixTarget));
+  });
 }
 
 JsonValue scaled_rate_value(const JsonValue& rate, double factor) {
@@ -118,14 +127,24 @@ void scale_rate_with_devices(JsonValue& config, const std::string& setting, cons
                              const ConfigFile& source) {
   if (setting != kIntervalSetting && setting != "/time_series/write_devices") return;
   const auto devices = origin_of_setting(config, kDevicesSetting);
-  if (!devices || origin_of_setting(config, kRateTarget) < devices) return;
-  JsonValue by_devices = config;
-  const JsonValue rate = *take_setting_from_config(by_devices, kRateTarget);
-  const Rate before = resolved_load_of(by_devices, source).rate.value_or(Rate{0});
-  set_value(by_devices, setting, change);
-  const Rate after = resolved_load_of(by_devices, source).rate.value_or(Rate{0});
-  if (before.per_second > 0 && after.per_second > 0)
-    set_value(config, kRateTarget, scaled_rate_value(rate, after.per_second / before.per_second));
+  if (!devices) return;
+  const JsonValue unscaled = config;
+  // Scales a rate by the effect that the change has in the absence of the `replacing` settings.
+  const auto scale = [&](std::string_view rate, std::initializer_list<const char*> replacing) {
+    if (origin_of_setting(config, rate) < devices) return;
+    const auto total_of = [&](JsonValue settings) {
+      for (const char* pointer : replacing) take_setting_from_config(settings, pointer);
+      return resolved_load_of(std::move(settings), source).rate.value_or(Rate{0}).per_second;
+    };
+    JsonValue changed = config;
+    set_value(changed, setting, change);
+    const double before = total_of(unscaled);
+    const double after = total_of(std::move(changed));
+    if (before > 0 && after > 0)
+      set_value(config, rate, scaled_rate_value(*value_at(config, rate), after / before));
+  };
+  scale("/workload/rates/write", {kRateTarget, kOperationRatesSetting});
+  scale(kRateTarget, {kRateTarget});
 }
 
 }  // namespace shardsim

@@ -13,6 +13,8 @@ namespace shardsim {
 
 /// Whether the pointer is within the rate, the mix or the rates of operations.
 bool is_load_setting(std::string_view pointer);
+/// Whether the changes state a rate or the number of devices, rather than a factor or a share.
+bool states_own_load(const SweepValues& changes);
 
 /// A constant rate or its steps, times `factor`. Any other value stays as it is.
 JsonValue scaled_rate_value(const JsonValue& rate, double factor);

@@ -15,6 +15,9 @@ bool OverriddenValue::is_deliberate() const {
   const JsonValue& own = deciding_part_of(value);
   const JsonValue& other = deciding_part_of(winner);
   if (is_against_precedence) return is_inherited(own);
+  if (is_from_option(own) && own.source != ValueSource::challenge &&
+      other.source == ValueSource::challenge)
+    return false;
   const bool are_conflicting_options = is_from_option(own) && origin_of(own) == origin_of(other) &&
                                        !settings_overlap(setting, winning_setting);
   return !is_written_after(own, other) && !are_conflicting_options;

@@ -19,8 +19,10 @@ void SettingResolver::set(StatedSettings& settings, const std::string& pointer,
                           const JsonValue& value, const std::string& section_for_errors) const {
   JsonValue& config = settings.config;
   try {
-    if (const std::string axis = setting_of_grid_axis(pointer); !axis.empty())
-      drop_other_forms_of_grid_axis(config, axis);
+    if (const std::string axis = setting_of_grid_axis(pointer); !axis.empty()) {
+      for (auto& [form, values] : take_other_forms_of_grid_axis(config, axis))
+        settings.overridden.push_back({form, std::move(values), axis, value});
+    }
     for (const char* setting : {kNodeServiceSetting, kMitigationListSetting}) {
       if (is_within(pointer, setting)) write_long_form(config, setting);
     }

@@ -21,6 +21,8 @@ struct Resolution {
   /// Those of the first point, with shorthands and without its challenge.
   StatedSettings first{};
   std::vector<Problem> notes{};  ///< on the values that were overridden deliberately
+  /// The challenges that state a rate or the devices, which takes precedence over a search's rate.
+  std::vector<std::string> challenges_with_own_load{};
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in

@@ -335,7 +335,7 @@ void set_keeping_other_members(JsonValue& config, std::string_view pointer,
     set_value(config, fmt::format("{}/{}", pointer, name), time);
 }
 
-void drop_other_forms_of_grid_axis(JsonValue& config, const std::string& setting) {
+SweepValues take_other_forms_of_grid_axis(JsonValue& config, const std::string& setting) {
   const auto quantity = [](std::string_view pointer) {
     if (std::ranges::count(kKeyCountShorthands, pointer) > 0) return std::string{kKeyCountTarget};
     const bool is_zipf = is_within(pointer, "/workload/keys/distribution/zipf");
@@ -343,11 +343,14 @@ void drop_other_forms_of_grid_axis(JsonValue& config, const std::string& setting
   };
   JsonValue* sweep = config.find("sweep");
   JsonValue* grid = sweep == nullptr ? nullptr : sweep->find("grid");
-  if (grid == nullptr) return;
-  std::erase_if(grid->members, [&](const auto& axis) {
-    return !is_from_option(axis.second) && axis.first != setting &&
-           quantity(to_json_pointer(axis.first)) == quantity(setting);
-  });
+  if (grid == nullptr) return {};
+  SweepValues taken;
+  for (auto& axis : std::exchange(grid->members, {})) {
+    const bool is_other_form = !is_from_option(axis.second) && axis.first != setting &&
+                               quantity(to_json_pointer(axis.first)) == quantity(setting);
+    (is_other_form ? taken : grid->members).push_back(std::move(axis));
+  }
+  return taken;
 }
 
 JsonValue take_shorthands_from_config(JsonValue& point) {

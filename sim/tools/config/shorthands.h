@@ -66,7 +66,7 @@ void write_both_consistency_levels(JsonValue& config);
 void set_keeping_other_members(JsonValue& config, std::string_view pointer, const JsonValue& value);
 
 /// Removes the file's axes that sweep `setting` under another name, so that --over replaces them.
-void drop_other_forms_of_grid_axis(JsonValue& config, const std::string& setting);
+SweepValues take_other_forms_of_grid_axis(JsonValue& config, const std::string& setting);
 
 /// Leaves only what read_scenario() understands, and returns a config of the rest.
 JsonValue take_shorthands_from_config(JsonValue& point);

@@ -65,10 +65,13 @@ void split_assumed_rates(JsonValue& config) {
   if (rates == nullptr || !yields_to_suppliers(*rates)) return;
   JsonValue mix = *take_setting_from_config(config, kOperationRatesSetting);
   Rate total{0};
+  const auto per_s = [](const JsonValue& v) {
+    return parse_rate(v).value.value_or(Rate{0}).per_second;
+  };
+  for (const auto& [name, value] : mix.members) total.per_second += per_s(value);
   for (auto& [name, value] : mix.members) {
-    const double per_s = parse_rate(value).value.value_or(Rate{0}).per_second;
-    value = with_source_location_of(JsonValue::of_number(text_of_real(per_s)), value);
-    total.per_second += per_s;
+    const double share = total.per_second > 0 ? per_s(value) / total.per_second : 0;
+    value = with_source_location_of(JsonValue::of_number(text_of_real(share)), value);
   }
   if (value_at(config, kMixTarget) == nullptr) set_value(config, kMixTarget, mix);
   if (const JsonValue* process = value_at(config, "/workload/arrivals");

@@ -281,9 +281,12 @@ class WorkloadExpander {
   }
 
   /// Whether the devices' interval takes precedence over a rate that has replaced their load.
+  /// A challenge's interval has scaled that rate instead; see scale_rate_with_devices().
   bool has_interval_over(std::string_view rate) const {
     return has(kDevicesSetting) && has(kIntervalSetting) && has(rate) &&
-           point_.origin(kIntervalSetting) >= point_.origin(rate);
+           point_.origin(kIntervalSetting) >= point_.origin(rate) &&
+           (point_.origin(kIntervalSetting).source != ValueSource::challenge ||
+            point_.origin(rate).source == ValueSource::challenge);
   }
 
   bool expand_total_rate(std::string_view shorthand, const RateByOperation& rates) {
@@ -292,9 +295,7 @@ class WorkloadExpander {
     write_long_form_of_arrivals();
     const double total = total_of(rates);
     if (point_.expand(shorthand, kRateTarget, exact_json_number(total))) return true;
-    // A challenge's interval has scaled the rate; see scale_rate_with_devices().
-    if (has_interval_over(kRateTarget) &&
-        point_.origin(kIntervalSetting).source != ValueSource::challenge)
+    if (has_interval_over(kRateTarget))
       point_.record_loss(kIntervalSetting, kRateTarget, kRateTarget);
     if (!has(kDevicesSetting) || !has_chatty_challenge()) return false;
     multiply_rate(kChattySetting, total / (total - write_rate_of(extra_writers_)));

@@ -115,6 +115,18 @@ std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
   return caution;
 }
 
+/// A caution if the headroom omits a cell that has too little, since its requests may be the cause.
+std::string busy_streaming_caution(const Scorecard& card) {
+  const ScoredDesign& design = card.designs[card.chosen];
+  const auto busiest = std::ranges::max_element(design.cells, {}, &ScorecardCell::utilization);
+  if (!busiest->is_streaming || busiest->utilization <= 1 - kWantedHeadroom) return {};
+  return fmt::format(
+      "Caution: the headroom omits \"{}\", with {} while data moves; "
+      "--set store.rebalance.instant=true shows the load of its requests alone",
+      card.challenges[static_cast<std::size_t>(busiest - design.cells.begin())],
+      peak_resource_text(*busiest));
+}
+
 }  // namespace
 
 ScorecardText::ScorecardText(const Ranking& ranking, const Scorecard& card)
@@ -343,6 +355,7 @@ std::vector<std::string> ScorecardText::verdict() const {
           "Caution: at 100%, an overload of a few percent may grow too slowly to show; a longer "
           "challenge.window narrows that margin");
     lines.push_back(close_bound_caution(r_, card_));
+    if (!design.cells[design.limiting].is_streaming) lines.push_back(busy_streaming_caution(card_));
   } else if (card_.designs.size() == 1) {
     lines = {capitalized(chosen) + " " + describe_failure(card_.chosen)};
   } else {

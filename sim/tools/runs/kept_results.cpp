@@ -223,7 +223,8 @@ bool remove_superseded_results(const fs::path& folder) {
   for (const char* name : {kWholeSweep, kOtherCells})
     (is_selection ? remaining : superseded).push_back(kept_subfolder(folder, name));
   const bool loses_results = std::ranges::any_of(superseded, [&](const fs::path& sweep) {
-    if (!is_sweep_folder(sweep) || have_same_settings(sweep, folder)) return false;
+    if (!fs::exists(sweep) || (is_sweep_folder(sweep) && have_same_settings(sweep, folder)))
+      return false;
     std::set<std::string> hashes;
     for (const fs::path& place : remaining) hashes.merge(config_hashes_in(place));
     return !std::ranges::includes(hashes, config_hashes_in(sweep));

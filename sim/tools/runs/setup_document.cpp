@@ -42,12 +42,14 @@ class ConfigFormatter {
         config_(first_challenge_ ? *first_challenge_ : config),
         run_(run),
         scenario_(config_.known_scenario(point)),
-        values_(read_scenario(config_.points[point].config, config.file, config.folder,
-                              *config.registries)
-                    .report.values),
         varied_(std::move(varied)),
         challenges_have_events_(first_challenge_ &&
                                 std::ranges::any_of(config.points, &Point::has_events)) {
+    ReadReport report =
+        read_scenario(config_.points[point].config, config.file, config.folder, *config.registries)
+            .report;
+    values_ = std::move(report.values);
+    supplied_ = std::move(report.supplied);
     std::ranges::copy(config_.settings_varying_across_sweep(), std::back_inserter(varied_));
     if (std::ranges::count(varied_, "/product") == 0 && !has_schema()) add_derived_variations();
     stated_ = stated_values_of(config_, [this](std::string_view s) { return is_swept(s); });
@@ -100,7 +102,8 @@ class ConfigFormatter {
     if (!parts.empty() && !stated_.has_given_mix && shows_mix() && !is_default(kMixTarget))
       parts.push_back(describe_operation_mix());
     const auto add = [&](std::string_view setting, const std::string& text) {
-      if (is_default(setting) && !text.empty()) parts.push_back(text);
+      if (is_default(setting) && !is_supplied_workload(setting) && !text.empty())
+        parts.push_back(text);
     };
     const auto add_value = [&](std::string_view setting, const char* pattern) {
       add(setting, format_setting(setting, pattern));
@@ -281,6 +284,12 @@ class ConfigFormatter {
            });
   }
 
+  /// Whether a preset, profile, trace or data file supplies this setting of the workload.
+  bool is_supplied_workload(std::string_view setting) const {
+    return is_within(setting, "/workload") &&
+           std::ranges::count(supplied_, setting, &SuppliedSetting::setting) > 0;
+  }
+
   std::string format_setting(std::string_view setting, const char* pattern) const {
     const std::string text = setting_as_text(setting);
     return text.empty() ? "" : fmt::format(fmt::runtime(pattern), text);
@@ -433,7 +442,7 @@ class ConfigFormatter {
   std::string key_count_text() const {
     const bool has_table = find_setting("/table/rows") != nullptr;
     const std::string count = setting_as_text(has_table ? "/table/rows" : "/workload/keys/count");
-    if (count.empty()) return {};
+    if (count.empty() || (!has_table && is_supplied_workload(kKeyCountTarget))) return {};
     return readable_count(std::strtod(count.c_str(), nullptr)) + (has_table ? " rows" : " keys");
   }
 
@@ -500,7 +509,7 @@ class ConfigFormatter {
   /// The first point of a selection may have a challenge's mix instead.
   bool shows_mix() const {
     const JsonValue* mix = value_at(config_.points.front().config, kMixTarget);
-    return !is_swept(kMixTarget) && !replays_trace() &&
+    return !is_swept(kMixTarget) && (!replays_trace() || !is_supplied_workload(kMixTarget)) &&
            (mix == nullptr || origin_of(*mix).source != ValueSource::challenge);
   }
 
@@ -553,6 +562,7 @@ class ConfigFormatter {
   const MetricValues& run_;
   std::shared_ptr<const Scenario> scenario_;
   std::vector<ResolvedValue> values_;
+  std::vector<SuppliedSetting> supplied_;
   std::vector<std::string> varied_;
   bool challenges_have_events_;  ///< `run_` does not show their effects
   StatedValues stated_;

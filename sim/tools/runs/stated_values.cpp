@@ -21,6 +21,8 @@ namespace {
 /// The listed settings besides those with short names.
 constexpr std::array kFurtherListedSettings{"data_size",
                                             "consistency",
+                                            "store.replication.read_quorum",
+                                            "store.replication.write_quorum",
                                             "workload.preset",
                                             "workload.profile",
                                             "video.catalog.file",
@@ -39,7 +41,9 @@ JsonValue settings_in_effect(const ConfigFile& config) {
   StatedSettings settings = config.resolution->first;
   yield_to_supplied_settings(settings.config, config, settings.overridden);
   for (const OverriddenValue& lost : settings.overridden) {
-    const bool is_shorthand = std::ranges::count(shorthands_for(lost.target), lost.setting) > 0;
+    const bool is_shorthand =
+        std::ranges::any_of(shorthands_for(lost.target),
+                            [&](const std::string& form) { return is_within(lost.setting, form); });
     if (lost.target.empty() ? lost.is_against_precedence
                             : is_shorthand && !is_still_partly_in_effect(lost))
       take_setting_from_config(settings.config, lost.setting);
@@ -93,7 +97,9 @@ StatedValues stated_values_of(const ConfigFile& config,
   StatedValues values;
   if (!config.resolution) return values;
   JsonValue settings = settings_in_effect(config);
-  values.has_given_mix = names_workload_preset(settings);
+  values.has_given_mix = names_workload_preset(settings) &&
+                         value_at(settings, kMixTarget) == nullptr &&
+                         value_at(settings, kOperationRatesSetting) == nullptr;
   for (const char* form : {kMixTarget, kOperationRatesSetting}) {
     const JsonValue* mix = value_at(settings, form);
     if (mix == nullptr) continue;

@@ -6,6 +6,7 @@
 #include "sim/config/readable.h"
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/uneven_domains_warning.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/harm_lines.h"
 #include "sim/tools/ranking/ranking_summary.h"
@@ -46,6 +47,12 @@ class CapacityWriter {
       }
     }
     doc_.summary(omitted_challenges_line(config_));
+    if (config_.resolution && !config_.resolution->challenges_with_own_load.empty()) {
+      doc_.summary(fmt::format(
+          "Caution: a rate or device count stated in \"{}\" overrides the search's rate there; "
+          "with rate_factor, a challenge follows it",
+          fmt::join(config_.resolution->challenges_with_own_load, "\", \"")));
+    }
     if (std::ranges::any_of(found_.points, &SustainedLoad::is_estimate))
       doc_.summary(
           "Estimate: no run can confirm the limit, because expensive requests are too rare or each "

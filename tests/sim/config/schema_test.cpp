@@ -94,7 +94,7 @@ TEST(Schema, JsonSchemaAcceptsTheSameConfigsAsTheReader) {
       R"({"timeout": 60})",
       R"({"timeout": "60"})",
       R"({"timeout": "5 parsecs"})",
-      R"({"chunk": "4kib"})",
+      R"({"chunk": "4k"})",
       R"({"rate": 0})",
       R"({"rate": "5/s/s"})",
       R"({"bandwidth": 10})",
