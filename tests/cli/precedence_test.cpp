@@ -196,8 +196,8 @@ TEST_F(Precedence, VnodesReachTheLab) {
   const auto output = [](const char* option, const char* value) {
     return nlohmann::json::parse(say({"partition", "--keys", "1k", "--json", option, value}).out);
   };
-  EXPECT_EQ(output("--over", "vnodes=2,3").at(0).at("result"),
-            output("--strategies", "modulo,ring:virtual_nodes=2,jump"));
+  EXPECT_EQ(output("--over", "vnodes=2,3").at(0).at("result").at("strategies"),
+            output("--strategies", "modulo,ring:virtual_nodes=2,jump").at("strategies"));
 }
 
 TEST_F(Precedence, NamesWorkInAnySpellingAndMinutesOfRetentionGetAWarning) {

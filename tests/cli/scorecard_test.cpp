@@ -250,6 +250,19 @@ TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
   EXPECT_EQ(card["designs"][0]["headroom"], 1 - cells[0]["utilization"].get<double>());
 }
 
+TEST_F(ScorecardCommand, AsksForMoreSeedsIfOneBarelyGivesTheHeadroom) {
+  // One server at 1 ms. The utilization has a standard error of 0.4 points in 60 s.
+  const auto asks = [](const char* rate, const char* seeds) {
+    return has_printed(
+        run_with({"--design", "jump", "--challenge", "normal", "--set", "nodes=1", "--set",
+                  "slo=[]", "--set", "challenge.window=60s", "--set", rate, "--seeds", seeds}),
+        "confirm it with --seeds");
+  };
+  EXPECT_TRUE(asks("rate=775", "1"));
+  EXPECT_FALSE(asks("rate=775", "2"));
+  EXPECT_FALSE(asks("rate=700", "1"));
+}
+
 TEST_F(ScorecardCommand, LimitOnRunsCountsDesignsAndChallenges) {
   EXPECT_TRUE(has_printed(say({"run", "kv_store", "--seeds", "10000"}), "makes 600000 runs"));
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/config/value_origin.h"
+#include "sim/tools/config/workload_shorthands.h"
 
 namespace shardsim {
 
@@ -36,6 +37,10 @@ void UnusedSettings::add(const Point& point, const std::vector<Problem>& without
   }
   for (const OverriddenValue& lost : overridden) {
     if (deciding_part_of(lost.value).is_assumed || lost.setting == kPointName) continue;
+    // Nobody stated the rates of write_other_operations(); their source has its own entry.
+    if (deciding_part_of(lost.winner).is_assumed &&
+        is_within(lost.winning_setting, kOperationRatesSetting) && lost.setting == kDevicesSetting)
+      continue;
     const std::string challenge =
         is_set_by_challenge(lost.winner) || is_set_by_challenge(lost.value) ? point.challenge : "";
     count(challenge, lost.target, {lost.problem(config_.file, challenge), true});

@@ -115,6 +115,17 @@ std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
   return caution;
 }
 
+/// A caution if one seed has barely given the wanted headroom, since the placement varies with it.
+std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card) {
+  constexpr double kMargin = 0.05;
+  const ScoredDesign& design = card.designs[card.chosen];
+  const std::optional<std::size_t> point = design.cells[design.limiting].point;
+  if (design.headroom() < kWantedHeadroom || design.headroom() >= kWantedHeadroom + kMargin ||
+      !point || ranking.points[*point].runs.size() > 1)
+    return {};
+  return "Caution: another seed may leave too little headroom; confirm it with --seeds 3";
+}
+
 /// A caution if the headroom omits a cell that has too little, since its requests may be the cause.
 std::string busy_streaming_caution(const Scorecard& card) {
   const ScoredDesign& design = card.designs[card.chosen];
@@ -354,6 +365,7 @@ std::vector<std::string> ScorecardText::verdict() const {
       lines.emplace_back(
           "Caution: at 100%, an overload of a few percent may grow too slowly to show; a longer "
           "challenge.window narrows that margin");
+    lines.push_back(close_headroom_caution(r_, card_));
     lines.push_back(close_bound_caution(r_, card_));
     if (!design.cells[design.limiting].is_streaming) lines.push_back(busy_streaming_caution(card_));
   } else if (card_.designs.size() == 1) {

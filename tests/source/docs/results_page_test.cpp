@@ -88,6 +88,9 @@ std::string scorecard_sections(const ReferenceSections& sections) {
         "{2}`\n\n![{3}](../docs/images/scorecard_{2}.svg)\n\n{4}.\n",
         problem.title, as_markdown_text(section.at("question")), problem.system,
         as_markdown_text(card.at("verdict").at(0)), as_markdown_text(card.at("price")));
+    for (const nlohmann::json& line : card.at("verdict")) {
+      if (line.get<std::string>().starts_with("Caution:")) text += as_markdown_text(line) + ".\n";
+    }
   }
   return text;
 }
