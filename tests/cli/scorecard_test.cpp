@@ -253,10 +253,10 @@ TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
 TEST_F(ScorecardCommand, AsksForMoreSeedsIfOneBarelyGivesTheHeadroom) {
   // One server at 1 ms. The utilization has a standard error of 0.4 points in 60 s.
   const auto asks = [](const char* rate, const char* seeds) {
-    return has_printed(
-        run_with({"--design", "jump", "--challenge", "normal", "--set", "nodes=1", "--set",
-                  "slo=[]", "--set", "challenge.window=60s", "--set", rate, "--seeds", seeds}),
-        "confirm it with --seeds");
+    return has_printed(run_with({"--design", "jump", "--challenge", "normal", "--set", "nodes=1",
+                                 "--set", "slo=p99 < 1s", "--set", "challenge.window=60s", "--set",
+                                 rate, "--seeds", seeds}),
+                       "confirm it with --seeds");
   };
   EXPECT_TRUE(asks("rate=775", "1"));
   EXPECT_FALSE(asks("rate=775", "2"));

@@ -17,8 +17,7 @@
 // 1. The first design that holds in every challenge with kWantedHeadroom.
 // 2. Otherwise, of those that hold, the one with the most headroom. It is *tight*.
 // 3. Otherwise none. The *closest* is the one with the fewest failed or skipped cells; ties go to
-// one
-//    that loses no data, then to fewer errors, then to the first.
+//    one that loses no data, then to fewer errors, then to the first.
 //
 // With several seeds, a design must hold under each, and its worst seed counts.
 
