@@ -131,11 +131,14 @@ std::string run_cell(std::string_view request,
   judged.point = 0;
   judged.is_applicable = cell.config.notes.inapplicable.empty();
   const Ranking ranking{.points = {{.values = run.point, .runs = {&run}}}};
+  std::string verdict = challenge_run_line(run);
+  if (!judged.is_applicable)
+    verdict += "; the challenge does not apply (n/a), since the design has no cache";
   return json_text(PageJson{{"metrics", result.metrics},
                             {"holds", judged.holds()},
                             {"text", ScorecardText{ranking, {}}.cell_text(judged)},
                             {"reason", judged.reason},
-                            {"verdict", challenge_run_line(run)},
+                            {"verdict", verdict},
                             {"warnings", warning_texts(cell, run)},
                             {"events", result.events},
                             {"replay", replay.json()}});
