@@ -18,7 +18,8 @@ bool is_set_by_challenge(const JsonValue& value) {
 void UnusedSettings::count(const std::string& challenge, const std::string& target, Unused unused) {
   const std::tuple key{challenge, unused.problem.setting,
                        unused.is_overridden ? unused.problem.place + target : ""};
-  Unused& entry = unused_.try_emplace(key, std::move(unused)).first->second;
+  Unused& entry = unused_[key];
+  if (entry.points == 0) entry = std::move(unused);
   if (std::exchange(entry.last_point, points_[""]) != points_[""]) ++entry.points;
 }
 
