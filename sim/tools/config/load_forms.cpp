@@ -32,7 +32,7 @@ ResolvedLoad resolved_load_of(JsonValue config, const ConfigFile& source) {
   return {point.resolved(kMixTarget), parse_rate(point.resolved(kRateTarget)).value};
 }
 
-/// Nullopt, which is less than any origin, if the setting has no value.
+/// An unset setting gives nullopt, which compares lower than every origin.
 std::optional<ValueOrigin> origin_of_setting(const JsonValue& config, std::string_view setting) {
   const JsonValue* value = value_at(config, setting);
   return value == nullptr ? std::nullopt : std::optional{origin_of(*value)};

@@ -21,10 +21,10 @@ void mark_setting_as_stated(JsonValue& config, std::string_view setting);
 
 /// The value of `origins` for the config of one run.
 JsonValue origins_to_store(const JsonValue& config);
-/// That for a result of an earlier release, which lists only its overrides.
+/// The value of `origins` for an older result, which stores only the pointers of its overrides.
 JsonValue origins_of_overrides(const JsonValue& pointers);
 
-/// Removes `origins` from a config, and gives the values their origins, below that of any option.
+/// Restores the precedence that `origins` records, and removes that key. Options still rank higher.
 void restore_stored_origins(JsonValue& config, const ConfigErrors& errors);
 
 }  // namespace shardsim

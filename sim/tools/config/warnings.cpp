@@ -121,7 +121,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
           *scenario, runs.emplace_back(), predicts_load ? goal : PilotGoal::estimate_cost, decisive,
           of_design);
       of_design = runs.back().pilot;
-      // These come first, as the likely cause of the others.
+      // Warnings about likely config mistakes come first, since those may cause the others.
       for (const auto warning_of : {contradicting_default_warning, retention_in_minutes_warning}) {
         if (const auto p = warning_of(point.config)) found.insert(found.begin(), *p);
       }

@@ -81,7 +81,7 @@ std::set<std::string> options_in_summary(std::string_view summary, bool selectin
   return options;
 }
 
-/// Leaves the files that the user has put there.
+/// Removes only results and summaries; the folder stays if it also has the user's files.
 void remove_kept_subfolder(const fs::path& path) {
   std::error_code ignored;
   for (const char* name : kSweepSummaryFiles) fs::remove(path / name, ignored);
