@@ -19,7 +19,8 @@ void ExtraConfig::describe(Fields& settings, std::span<const Operation> operatio
                  "Their rate, instead of a share; evenly spaced, like a scheduled job.",
                  {Rate{0}, Rate{1e12}});
   settings.field("keys", keys,
-                 "Number of random keys that get all these requests; if omitted, keys are drawn as "
+                 "Number of random keys that get all these requests, each in one partition of what "
+                 "the operation reads, such as one tag; if omitted, keys are drawn as "
                  "usual.",
                  {1, 1'000'000});
   if (share.has_value() == (rate.per_second > 0))

@@ -228,6 +228,7 @@ void GeneratedWorkload::draw_of_class(Request& request, std::size_t request_clas
   const DrawKey draw_key{.request = request.id.value};
   request.operation = OperationId{static_cast<std::uint8_t>(request_class)};
   inserted_ = request.operation == insert_op_;
+  is_aimed_ = hot_key_.has_value();
   if (inserted_) {
     drawn_ = {next_inserted_key_index(), 0};
   } else if (hot_key_) [[unlikely]] {

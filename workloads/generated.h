@@ -58,6 +58,7 @@ class GeneratedWorkload final : public Workload {
   std::vector<RequestClass> request_classes() const override;
   void draw_of_class(Request& request, std::size_t request_class) override;
   std::optional<std::uint64_t> last_rank() const override;
+  bool is_last_request_aimed() const override { return is_aimed_; }
   const Popularity& popularity() const override { return popularity_; }
   bool hottest_key_is_newest() const override;
   double key_count() const override { return static_cast<double>(config_.keys.count); }
@@ -124,6 +125,7 @@ class GeneratedWorkload final : public Workload {
   std::optional<Time> pending_arrival_{};
   std::uint64_t arrivals_drawn_{};
   std::optional<std::uint64_t> hot_key_{};  ///< of the extra request being drawn
+  bool is_aimed_{};
 };
 
 /// One of YCSB's core workloads, under the name "ycsb_a" … "ycsb_f". All have records of 10 fields

@@ -53,7 +53,7 @@ constexpr Analytics::Row Analytics::kOperations[] = {
      .page = &Analytics::page_of_top_clients},
     {.name = "batch",
      .meaning = "aggregate the raw events of all clients, like a nightly batch job",
-     .use = Access::scan,
+     .use = RecordUse::batch_scan(),
      .share = 0,
      .home = &Analytics::route_to_any_node,
      .perform = &Analytics::run_batch_job,
@@ -131,6 +131,14 @@ Analytics::Analytics(const StoreConfig& store, const AnalyticsConfig& config,
     counts_ = {.waiting = counts_.waiting, .lag = std::move(counts_.lag)};
     sent_before_ = partitioner_.events_per_partition();
     client_slo_ = {};
+  });
+}
+
+void Analytics::start() {
+  Service::start();
+  dashboard_cache_.warm_up(*this, [this](const Request& request, std::vector<std::uint64_t>& ids) {
+    if (request.operation == operation_named("dashboard"))
+      ids.push_back(route_dashboard(request).key.hash);
   });
 }
 

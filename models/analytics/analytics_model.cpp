@@ -23,9 +23,8 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>, pub
  public:
   using ModelByRows::ModelByRows;
 
-  bool may_cache_reads() const override {
-    return has_cache_tier(store_) || config_.cache > Duration{0};
-  }
+  bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }
+  bool has_node_caches() const override { return config_.cache > Duration{0}; }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
     reject_key_layout_settings(settings, "analytics", "events");

@@ -33,6 +33,7 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
   void prefetch(const Request& request, PrefetchStage when) override;
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override;
 
+  void start() override;
   void report(SystemReport& report) const override;
   std::vector<Duration> log_consumer_cpu_demand() const override;
   void describe_metrics(MetricSink& sink) const override;

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "models/feed/feed_model.h"
@@ -112,6 +113,11 @@ Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput
   set_working_set(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
   if (!store.replication.any_replica_serves_reads())
     set_working_set(tweets_, 1 / static_cast<double>(store.replication.replicas));
+}
+
+void Feed::start() {
+  Service::start();
+  cache_.warm_up(*this, std::bind_front(&Feed::append_node_cache_keys, this));
 }
 
 void Feed::report(SystemReport& report) const {

@@ -2,15 +2,18 @@
 
 #include <algorithm>
 
+#include "sim/engine/distribution.h"
 #include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
 void FeedCounts::register_counters(RunCounters& run_counters) {
+  constexpr std::size_t kReservedDeliveries = 64;
+  large_deliveries_.reserve(kReservedDeliveries);
   run_counters.add(posts_, followers_, deliveries_, messages_, dropped_, pages_, stale_pages_);
   run_counters.call_when_warmup_ends([this] {
     max_backlog_ = backlog_;
-    for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_, &watched_})
+    for (Lag* lag : {&lags_.to_half, &lags_.to_99_percent, &lags_.to_all, &lags_.watched})
       lag->begin_measurement();
   });
 }
@@ -18,29 +21,58 @@ void FeedCounts::register_counters(RunCounters& run_counters) {
 void FeedCounts::record_fan_out_start(const Delivery& delivery) {
   backlog_ += delivery.followers;
   max_backlog_ = std::max(max_backlog_, backlog_);
-  for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_}) lag->begin(delivery.posted);
-  if (delivery.watched) watched_.begin(delivery.posted);
+  for (Lag* lag : {&lags_.to_half, &lags_.to_99_percent, &lags_.to_all})
+    lag->begin(delivery.posted);
+  if (delivery.watched) lags_.watched.begin(delivery.posted);
+  if (delivery.followers >= kMinEstimatedFollowers) large_deliveries_.push_back(&delivery);
+}
+
+template <class TimeOfGoal>
+void FeedCounts::Lags::advance(const Delivery& delivery, std::uint64_t reached,
+                               const TimeOfGoal& time_of_goal) {
+  const auto end_at = [&](Lag& lag, std::uint64_t goal) {
+    if (delivery.reached < goal && goal <= reached) lag.end(delivery.posted, time_of_goal(goal));
+  };
+  end_at(to_half, (delivery.followers + 1) / 2);
+  end_at(to_99_percent, delivery.followers - delivery.followers / 100);
+  end_at(to_all, delivery.followers);
+  if (delivery.watched) end_at(watched, delivery.followers);
 }
 
 void FeedCounts::record_delivery(Delivery& delivery, std::uint64_t timelines, Time now) {
   ++messages_;
   deliveries_ += timelines;
   backlog_ -= timelines;
-  const std::uint64_t before = delivery.reached;
+  lags_.advance(delivery, delivery.reached + timelines, [now](std::uint64_t) { return now; });
   delivery.reached += timelines;
-  const auto passed = [&](std::uint64_t goal) { return before < goal && delivery.reached >= goal; };
-  if (passed((delivery.followers + 1) / 2)) lag_to_half_.end(delivery.posted, now);
-  if (passed(delivery.followers - delivery.followers / 100)) {
-    lag_to_99_percent_.end(delivery.posted, now);
+  delivery.last_progress = now;
+  if (delivery.reached == delivery.followers && delivery.followers >= kMinEstimatedFollowers)
+    std::erase(large_deliveries_, &delivery);
+}
+
+FeedCounts::Estimates FeedCounts::finish_by_estimate(Lags& lags, Time now) const {
+  Estimates made;
+  for (const Delivery* delivery : large_deliveries_) {
+    const Duration age = now - delivery->posted;
+    const bool is_stalled = delivery->reached == 0 || now - delivery->last_progress > age / 4;
+    if (is_stalled) continue;
+    lags.advance(*delivery, delivery->followers, [&](std::uint64_t goal) {
+      return delivery->posted + Duration{round_capped(static_cast<double>(age.count()) *
+                                                          ratio(goal, delivery->reached),
+                                                      Durations::kLongest.count())};
+    });
+    ++made.posts;
+    made.watched_posts += delivery->watched ? 1 : 0;
   }
-  if (passed(delivery.followers)) lag_to_all_.end(delivery.posted, now);
-  if (passed(delivery.followers) && delivery.watched) watched_.end(delivery.posted, now);
+  return made;
 }
 
 void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
-  const KaplanMeier half = lag_to_half_.distribution_at(now);
-  const KaplanMeier most = lag_to_99_percent_.distribution_at(now);
-  const KaplanMeier all = lag_to_all_.distribution_at(now);
+  Lags lags = lags_;
+  const Estimates estimates = finish_by_estimate(lags, now);
+  const KaplanMeier half = lags.to_half.distribution_at(now);
+  const KaplanMeier most = lags.to_99_percent.distribution_at(now);
+  const KaplanMeier all = lags.to_all.distribution_at(now);
   // Force the lags to be monotonic in the share of followers reached; the separate Kaplan-Meier
   // estimates need not be.
   const auto to_half = [&](double q) { return half.percentile(q); };
@@ -91,19 +123,25 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
         sink.called("the longest time until all followers have a post");
         sink.number("never_fraction", all.never_completed_fraction(),
                     "Fraction of posts that never reach all followers.", kFraction);
+        sink.integer("estimated", estimates.posts,
+                     "Unfinished posts to at least 10,000 followers, whose lag is estimated from "
+                     "their progress.");
       });
   sink.object("watched", "Metrics of the user selected by /feed/watch; unknown without one.", [&] {
     sink.number("followers", watched_followers_, "The watched user's follower count.");
     sink.called("the number of followers of the watched user");
     sink.number("follows", watched_follows_, "The watched user's followee count.");
     sink.called("the number of users whom the watched user follows");
-    sink.number("to_all_us", microseconds(watched_.distribution_at(now).max_duration()),
+    sink.number("to_all_us", microseconds(lags.watched.distribution_at(now).max_duration()),
                 "Time from the acknowledgment of the watched user's post until it is in all "
                 "followers' home timelines; the maximum if there are several posts. Unknown if "
                 "this user's posts use fan-out on read.",
                 kLatency);
     sink.called("the time until all followers have the watched user's post");
     sink.mark_as_background_work(Background::lag, "watched lag");
+    sink.integer(
+        "estimated", estimates.watched_posts,
+        "The watched user's unfinished posts, whose lag is estimated from their progress.");
   });
   sink.number("dropped_fraction", ratio(dropped_, dropped_ + deliveries_ + backlog_),
               "Fraction of the timeline writes that /feed/most_followed dropped.", kFraction);

@@ -20,6 +20,7 @@ struct Delivery {
   std::uint64_t followers{};
   std::uint64_t reached{};  ///< timelines written so far
   bool watched{};           ///< whether the author is the watched user
+  Time last_progress{};
 };
 
 /// Counters of the feed system since the end of the warm-up.
@@ -40,6 +41,7 @@ class FeedCounts {
     stale_pages_ += is_stale ? 1 : 0;
     ++pages_;
   }
+  /// `delivery` must stay in place until it has reached all followers.
   void record_fan_out_start(const Delivery& delivery);
   /// Records that one message has delivered a post to `timelines` timelines.
   void record_delivery(Delivery& delivery, std::uint64_t timelines, Time now);
@@ -56,6 +58,26 @@ class FeedCounts {
                  describe_metrics(sink, now))
 
  private:
+  /// Smaller deliveries take too few messages for their progress to tell their end.
+  static constexpr std::uint64_t kMinEstimatedFollowers = 10'000;
+  /// The times until 50%, 99% and all of the followers have a post, and all have a watched one.
+  struct Lags {
+    Lag to_half{};
+    Lag to_99_percent{};
+    Lag to_all{};
+    Lag watched{};
+
+    /// Ends the lags whose goals lie above `delivery.reached` and up to `reached`.
+    template <class TimeOfGoal>
+    void advance(const Delivery& delivery, std::uint64_t reached, const TimeOfGoal& time_of_goal);
+  };
+  struct Estimates {
+    std::uint64_t posts{};
+    std::uint64_t watched_posts{};
+  };
+  /// Ends the large deliveries that still progress, at their mean rate so far.
+  Estimates finish_by_estimate(Lags& lags, Time now) const;
+
   std::uint64_t posts_{};
   std::uint64_t followers_{};  ///< sum of the author's follower count over all posts
   std::uint64_t deliveries_{};
@@ -65,13 +87,10 @@ class FeedCounts {
   std::uint64_t stale_pages_{};
   std::uint64_t backlog_{};
   std::uint64_t max_backlog_{};
-  // Delivery lag until 50%, 99% and all of the followers have a post.
-  Lag lag_to_half_{};
-  Lag lag_to_99_percent_{};
-  Lag lag_to_all_{};
+  Lags lags_{};
+  std::vector<const Delivery*> large_deliveries_;  ///< those under way
   double watched_followers_{kUnknown};
   double watched_follows_{kUnknown};
-  Lag watched_{};  ///< lag until all followers have the watched user's post
 };
 
 }  // namespace shardsim

@@ -37,9 +37,8 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
  public:
   using ModelByRows::ModelByRows;
 
-  bool may_cache_reads() const override {
-    return has_cache_tier(store_) || config_.cache > Duration{0};
-  }
+  bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }
+  bool has_node_caches() const override { return config_.cache > Duration{0}; }
   bool guarantees_fresh_reads() const override {
     return serves_only_fresh_reads(store_) && !may_cache_reads() && config_.fan_out == FanOut::read;
   }

@@ -293,6 +293,19 @@ std::uint64_t Feed::tweet_or_page_cache_key(std::uint64_t author, std::uint64_t 
   return tweet == kLastPage ? users_.key_of_user(author).hash : tweet;
 }
 
+void Feed::append_node_cache_keys(const Request& request, std::vector<std::uint64_t>& keys) {
+  const auto append = [&](std::uint64_t author, std::uint64_t tweet) {
+    keys.push_back(tweet_or_page_cache_key(author, tweet));
+  };
+  if (request.operation == operation_named("home")) {
+    for_each_home_timeline_tweet(FeedStream::user_number_of(request), append);
+  } else if (request.operation == operation_named("user")) {
+    append(random_followee(request), kLastPage);
+  } else if (request.operation == operation_named("tweet")) {
+    keys.push_back(last_tweet_key(request).hash);
+  }
+}
+
 std::uint64_t Feed::add_to_fetch_plan(NodeId node, std::uint64_t author, std::uint64_t tweet) {
   const Time now = simulation().now();
   const std::uint64_t id = tweet_or_page_cache_key(author, tweet);

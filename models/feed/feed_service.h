@@ -30,6 +30,7 @@ class Feed final : public ServiceByRows<Feed> {
 
   Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput& input);
 
+  void start() override;
   void report(SystemReport& report) const override;
   void describe_metrics(MetricSink& sink) const override;
 
@@ -130,6 +131,7 @@ class Feed final : public ServiceByRows<Feed> {
 
   /// The cache key of a tweet, or of an author's latest page.
   std::uint64_t tweet_or_page_cache_key(std::uint64_t author, std::uint64_t tweet) const;
+  void append_node_cache_keys(const Request& request, std::vector<std::uint64_t>& keys);
   /// Adds a tweet or an author's latest page to the next fetch_tweets(), unless the node has it
   /// cached. Returns the number of the page's newest post, or 0 for a tweet.
   std::uint64_t add_to_fetch_plan(NodeId node, std::uint64_t author, std::uint64_t tweet);

@@ -50,8 +50,10 @@ class FeedStream final : public DerivedWorkload {
  protected:
   void shape(Request& request) override {
     request.rows = operations_[request.operation.index()].access == Access::scan ? page_ : 1;
+    // The id also chooses a followee, which must be the same for all requests aimed at a user.
+    const bool is_aimed = request.operation.index() != post_ && is_last_request_aimed();
     request.system_payload() = {
-        .hash = hash_integer(request.key.hash ^ hash_integer(request.id.value)),
+        .hash = hash_integer(request.key.hash ^ hash_integer(is_aimed ? 0 : request.id.value)),
         .position = user_number_for_key(request.key)};
     if (watched_ && request.intended_start >= watched_post_time_ &&
         request.operation.index() == post_) {

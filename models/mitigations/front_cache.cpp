@@ -117,31 +117,19 @@ class FrontCache final : public Mitigation {
 
   Prefill begin_prefill(bool is_trial) override {
     // prefill() looks further back for only 5% of the keys.
-    constexpr std::int64_t kTtls = 3;
     is_prefilling_ = (settings_.warm || is_trial) && !hot_;
     if (!is_prefilling_) return {};
     for (Cache& cache : caches_) cache.entries.clear();
     return {.entries = 1.0 * settings_.entries * tier_.count(),
-            .max_age = kTtls * std::min(settings_.ttl, Duration::max() / kTtls)};
+            .max_age = LruCache::max_prefill_age(settings_.ttl)};
   }
-  /// A key with r reads per TTL is cached r / (1 + r) of the time, at a uniform age. That is also
-  /// the chance of a read within an exponentially distributed time whose mean is the TTL.
   bool prefill(Duration age) override {
     if (!is_prefilling_) return false;
     LruCache& entries = caches_[page_->cache].entries;
-    if (entries.find_and_touch(page_->key) != nullptr || entries.is_full() ||
-        page_->writes.invalidated == kNever)
+    if (entries.find_and_touch(page_->key) != nullptr || page_->writes.invalidated == kNever)
       return false;
-    const auto fraction = [this](std::uint64_t draw) {
-      const std::uint64_t bits = mix64(mix64(page_->key.hash ^ seed_, page_->cache), draw);
-      return static_cast<double>(bits >> 11) * 0x1p-53;
-    };
-    const auto ttl = static_cast<double>(settings_.ttl.count());
-    if (static_cast<double>(age.count()) > -ttl * portable::log(1 - fraction(1))) return false;
-    const Time now = simulation_.now();
-    const Time filled = now - Duration{static_cast<std::int64_t>(ttl * fraction(2))};
-    entries.put(page_->key, {.filled = filled, .current_at = now});
-    return true;
+    return entries.prefill(page_->key, age, mix64(page_->key.hash ^ seed_, page_->cache),
+                           simulation_.now());
   }
   void end_prefill(bool is_complete) override {
     if (!std::exchange(is_prefilling_, false) || !is_complete) return;

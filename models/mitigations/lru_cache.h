@@ -1,11 +1,14 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
 
 #include "sim/cluster/key_map.h"
 #include "sim/engine/alias.h"
+#include "sim/engine/portable_math.h"
+#include "sim/engine/random.h"
 
 namespace shardsim {
 
@@ -57,6 +60,27 @@ class LruCache {
     nodes_[at] = {.hash = key.hash, .entry = entry};
     link_front(at);
     index_.add(key) = at;
+  }
+  /// The age of the oldest reads that matter to prefill().
+  static Duration max_prefill_age(Duration ttl) {
+    constexpr std::int64_t kTtls = 3;
+    return kTtls * std::min(ttl, Duration::max() / kTtls);
+  }
+  /// For a warm start: shows the cache a read from `age` ago, newest first, and returns whether
+  /// that adds an entry. `key_bits` are random, and the same for each read of the key.
+  ///
+  /// A key with r reads per TTL is cached r / (1 + r) of the time, at a uniform age. That is also
+  /// the chance of a read within an exponentially distributed time whose mean is the TTL.
+  bool prefill(const Key& key, Duration age, std::uint64_t key_bits, Time now) {
+    if (find_and_touch(key) != nullptr || is_full()) return false;
+    const auto fraction = [key_bits](std::uint64_t draw) {
+      return static_cast<double>(mix64(key_bits, draw) >> 11) * 0x1p-53;
+    };
+    const auto ttl = static_cast<double>(ttl_.count());
+    if (static_cast<double>(age.count()) > -ttl * portable::log(1 - fraction(1))) return false;
+    put(key, {.filled = now - Duration{static_cast<std::int64_t>(ttl * fraction(2))},
+              .current_at = now});
+    return true;
   }
   /// The memory that a lookup or put() reads first.
   void* address_to_prefetch(const Key& key) { return index_.address_to_prefetch(key); }

@@ -47,9 +47,12 @@ void OrdersWorkload::draw_new_order(Request& request, [[maybe_unused]] RandomBit
 }
 
 /// Targets one of the last `recent_orders` orders of this run. Until that many have been placed,
-/// some requests target an order from before the run.
+/// some requests target an order from before the run. Aimed requests all target the same such
+/// order.
 void OrdersWorkload::draw_existing_order(Request& request, RandomBits bits) {
-  const std::uint64_t which = uniform_int_below(bits.b, config_.recent_orders);
+  const std::uint64_t which = is_last_request_aimed()
+                                  ? config_.recent_orders
+                                  : uniform_int_below(bits.b, config_.recent_orders);
   own_customer_ = which >= placed_.size();
   const Order order = own_customer_
                           ? Order::historical_order(request.key, which % config_.past_orders)

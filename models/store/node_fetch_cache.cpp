@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include "models/store/earlier_requests.h"
+#include "models/store/service.h"
+#include "sim/cluster/node_views.h"
+#include "sim/cluster/routers.h"
 #include "sim/cluster/run_history.h"
 
 namespace shardsim {
@@ -18,6 +22,35 @@ void NodeFetchCache::report(SystemReport& report) const {
   report.stale_reads += hits_.stale;
   report.staleness += hits_.staleness;
   report.visibility.add(hits_.visibility);
+}
+
+void NodeFetchCache::warm_up(Service& service, const IdsOfRequest& append_ids) {
+  const SystemInput& input = service.input_;
+  if (!is_enabled() || !service.config_.warm_node_caches || !has_earlier_requests(input)) return;
+  NodeViews idle_nodes;
+  idle_nodes.keeps_latencies = service.watches_latencies();
+  const auto coordinator_of = [&](const Request& request) {
+    Attempt attempt{.request = request};
+    attempt.views = &idle_nodes;
+    if (service.routers_ != nullptr) return service.routers_->choose(attempt);
+    Route route = service.home(request);
+    route.refresh_replicas();
+    NodeId node{kNoNode};
+    return route.table->choose_coordinator(attempt, route, true, node) ? node : route.replicas[0];
+  };
+  std::vector<std::uint64_t> ids;
+  const auto show = [&](const Request& request, Duration age, PrefillCounts& counts) {
+    ids.clear();
+    append_ids(request, ids);
+    if (ids.empty()) return;
+    counts.reads += static_cast<double>(ids.size());
+    const NodeId node = coordinator_of(request);
+    for (const std::uint64_t id : ids)
+      counts.count_lookup(
+          cache_of(node).prefill({.hash = id}, age, mix64(id ^ input.seed, node.value), kStart));
+  };
+  show_earlier_requests(*input.copy_workload(), input.workload.mean_rate(),
+                        LruCache::max_prefill_age(ttl_), 0, show);
 }
 
 std::optional<LruCache::Entry> NodeFetchCache::look_up(NodeId node, std::uint64_t id, Time now) {
@@ -69,7 +102,8 @@ LruCache& NodeFetchCache::cache_of(NodeId node) {
   const std::size_t index = node.index() % kFirstRouterId;
   while (index >= nodes_.size()) nodes_.push_back({empty_cache()});
   OfNode& own = nodes_[index];
-  if (const std::uint32_t now = cluster_[node].incarnation(); own.incarnation != now)
+  if (const std::uint32_t now = cluster_[node].incarnation() + cluster_.node_cache_flushes();
+      own.losses != now)
     own = {empty_cache(), now};
   return own.cache;
 }

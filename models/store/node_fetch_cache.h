@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -16,8 +17,10 @@
 
 namespace shardsim {
 
-/// An LruCache on each coordinator, for what it has fetched from other nodes. A crash clears the
-/// node's cache.
+class Service;
+
+/// An LruCache on each coordinator, for what it has fetched from other nodes. A crash or a flush
+/// clears the node's cache.
 ///
 /// An entry expires one TTL after its fetch began. The next read fetches it again, and meanwhile
 /// others get the old entry, for at most one more TTL. No write invalidates an entry. As in a front
@@ -37,6 +40,11 @@ class NodeFetchCache {
   void register_counters(RunCounters& counters) { counters.add(hits_); }
   /// Adds the hits to the report's reads.
   void report(SystemReport& report) const;
+
+  /// Appends the ids that a request looks up.
+  using IdsOfRequest = std::function<void(const Request&, std::vector<std::uint64_t>& ids)>;
+  /// Fills the caches if StoreConfig::warm_node_caches says so. Call it after Service::start().
+  void warm_up(Service& service, const IdsOfRequest& append_ids);
 
   /// The entry that may answer a read. If there is none, the caller fetches the object and calls
   /// fill().
@@ -82,7 +90,7 @@ class NodeFetchCache {
  private:
   struct OfNode {
     LruCache cache;
-    std::uint32_t incarnation{};
+    std::uint32_t losses{};  ///< the crashes and flushes that `cache` reflects
   };
   struct Hits {
     std::uint64_t all{};

@@ -1,9 +1,11 @@
 #include "models/store/outbox.h"
 
+#include <bit>
 #include <utility>
 
 #include "models/store/records/collections.h"
 #include "sim/cluster/run_history.h"
+#include "sim/engine/frame_allocator.h"
 
 namespace shardsim {
 
@@ -28,20 +30,32 @@ Time Outbox::next_poll_time(NodeId node) const {
 }
 
 Task<Duration> Outbox::deliver_writes_with_retries(Attempt* attempt, NodeId node,
-                                                   std::span<const Write> writes) {
+                                                   std::span<const Write> writes,
+                                                   bool is_acknowledged) {
   *attempt = Service::make_background_attempt(*attempt);
   const Time written = simulation().now();
   report_activity_begin(simulation(), Activity::index_update, attempt);
   ++pending_;
   lag_.begin(written);
+  FrameVector<PendingWrites::Entry> pending(simulation().coroutine_frame_pool());
+  if (is_acknowledged) {
+    pending.reserve(std::bit_ceil(writes.size()));  // few sizes, so that the pool reuses them
+    for (const Write& write : writes)
+      write.table->add_pending_write(pending.emplace_back(), write.key);
+  }
   if (is_batching_) {
     if (is_router(node)) node = node_behind_router(attempt->request);
     Join<bool> all{simulation(), writes.size()};
-    for (const Write& write : writes) write_in_batches(attempt, node, &write, all.branch());
+    for (std::size_t i = 0; i < writes.size(); ++i)
+      write_in_batches(attempt, node, &writes[i], is_acknowledged ? &pending[i] : nullptr,
+                       all.branch());
     co_await all.first();
   } else {
     co_await simulation().until(next_poll_time(node));
-    for (const Write& write : writes) co_await service_.put_with_retries(attempt, write, interval_);
+    for (std::size_t i = 0; i < writes.size(); ++i) {
+      co_await service_.put_with_retries(attempt, writes[i], interval_);
+      if (is_acknowledged) writes[i].table->pending_.remove(pending[i]);
+    }
   }
   report_activity_end(simulation(), Activity::index_update, attempt);
   --pending_;
@@ -57,7 +71,7 @@ NodeId Outbox::node_behind_router(const Request& request) const {
 }
 
 Process Outbox::write_in_batches(Attempt* attempt, NodeId node, const Write* write,
-                                 Join<bool>::Branch done) {
+                                 const PendingWrites::Entry* pending, Join<bool>::Branch done) {
   for (Duration pause = interval_;; pause = Service::next_backoff(pause, interval_)) {
     QueuedWrite queued{.outbox = this, .node = node, .attempt = attempt, .records = write->records};
     if (const NodeId sender = co_await queued; sender != kNoNode) {
@@ -66,12 +80,14 @@ Process Outbox::write_in_batches(Attempt* attempt, NodeId node, const Write* wri
           .attempt = attempt, .route = &route, .coordinator = sender};
       const Reply reply =
           co_await write->table->put(coordinated, write->key, write->size, write->records);
-      if (reply.is_success()) co_return done.answer(true);
+      if (reply.is_success()) break;
     }
     ++attempt->number;
     // The wait for the next poll completes the pause.
     co_await simulation().until(simulation().now() + pause - interval_);
   }
+  if (pending != nullptr) write->table->pending_.remove(*pending);
+  done.answer(true);
 }
 
 void Outbox::QueuedWrite::await_suspend(std::coroutine_handle<> suspended) {

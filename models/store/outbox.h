@@ -29,16 +29,18 @@ class Outbox : public CountedByCluster {
 
   /// Delivers `writes` for a record that `attempt` has just written on `node`: sequentially, or in
   /// the node's batches. Returns the delivery lag. Modifies the attempt; `writes` must outlive the
-  /// task.
+  /// task. If the client has seen the record acknowledged, reads that lack these writes are stale.
   Task<Duration> deliver_writes_with_retries(Attempt* attempt, NodeId node,
-                                             std::span<const Write> writes);
+                                             std::span<const Write> writes,
+                                             bool is_acknowledged = true);
 
   /// Runs deliver_writes_with_retries() in the background, then notifies `maintainer`, which may be
   /// null.
   template <class Writes>
   Process deliver_in_background(Attempt attempt, NodeId node, Writes writes,
-                                IndexMaintainer<Writes>* maintainer = nullptr) {
-    co_await deliver_writes_with_retries(&attempt, node, writes.pending_writes());
+                                IndexMaintainer<Writes>* maintainer = nullptr,
+                                bool is_acknowledged = true) {
+    co_await deliver_writes_with_retries(&attempt, node, writes.pending_writes(), is_acknowledged);
     if (maintainer != nullptr) maintainer->on_index_writes_completed(writes);
   }
 
@@ -57,13 +59,15 @@ class Outbox : public CountedByCluster {
       if (indexed.is_success() && incarnation_of(coordinated.coordinator) == incarnation) {
         maintainer->on_index_writes_completed(due.now);
       } else {
-        deliver_in_background(*coordinated.attempt, coordinated.coordinator, due.now, maintainer);
+        deliver_in_background(*coordinated.attempt, coordinated.coordinator, due.now, maintainer,
+                              false);
       }
       done = indexed.plus_latency_of(done);
       done.partitions_touched = due.now.n + 1;
     }
     if (due.later.n > 0) {
-      deliver_in_background(*coordinated.attempt, coordinated.coordinator, due.later, maintainer);
+      deliver_in_background(*coordinated.attempt, coordinated.coordinator, due.later, maintainer,
+                            done.is_success());
     }
     co_return done;
   }
@@ -107,9 +111,10 @@ class Outbox : public CountedByCluster {
     QueuedWrite* last{};
   };
 
-  /// Adds `write` to the node's batches until one has stored it, then answers `done`.
+  /// Adds `write` to the node's batches until one has stored it, then answers `done`. `pending` may
+  /// be null.
   Process write_in_batches(Attempt* attempt, NodeId node, const Write* write,
-                           Join<bool>::Branch done);
+                           const PendingWrites::Entry* pending, Join<bool>::Branch done);
   Process send_queue_at_next_poll(NodeId node);
   /// Sends the writes from `first` on that fit in one batch; returns the rest.
   QueuedWrite* send_batch(QueuedWrite* first, NodeId sender);

@@ -131,6 +131,7 @@ class Service : public System, public PartitionNames {
   SHARDSIM_ALIAS(static Attempt follow_up(const Attempt& attempt), make_background_attempt(attempt))
 
  private:
+  friend class NodeFetchCache;
   friend class Outbox;
 
   /// The pause after `pause` between the tries of a background write.
@@ -184,9 +185,7 @@ class Service : public System, public PartitionNames {
   /// Shows the warm caches what the workload has read before the run.
   void prefill_caches();
   Process fill_caches_for_trial(Time time, Rate rate);
-  bool can_draw_earlier_requests() const;
-  /// Shows the caches ever older requests, until these add hardly any entries. Throws UsageError if
-  /// `required_requests` would take too long.
+  /// See show_earlier_requests().
   void replay_earlier_requests(Rate rate, Duration max_age, double required_requests);
   void log_writes_before_run(const Request& request);
   /// Invalidates the default page of a system without declared tables, if the request is a write.
@@ -227,8 +226,14 @@ struct RecordUse {
     use.within_key = true;
     return use;
   }
+  static constexpr RecordUse batch_scan() {
+    RecordUse use{Access::scan};
+    use.is_batch = true;
+    return use;
+  }
   Access access;
-  bool new_key, updates, several, within_key{};  ///< flags of the same name in Operation
+  bool new_key, updates, several, within_key{},
+      is_batch{};  ///< flags of the same name in Operation
 };
 
 /// A row of a system's operation table: the operation's user-facing description and the member
@@ -259,7 +264,8 @@ constexpr std::array<Operation, N> operation_descriptors_of(const Row (&table)[N
                 use.new_key,
                 use.updates,
                 use.several,
-                use.within_key};
+                use.within_key,
+                use.is_batch};
   }
   return known;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "models/store/config/store_config.h"
+#include "models/store/earlier_requests.h"
 #include "models/store/service.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
@@ -87,14 +88,10 @@ void Service::log_writes_before_run(const Request& request) {
   }
 }
 
-bool Service::can_draw_earlier_requests() const {
-  return input_.copy_workload && !input_.workload.request_classes().empty();
-}
-
 void Service::prefill_caches() {
   const Prefill prefill = mitigations_.begin_prefill(false);
   if (prefill.entries == 0) return;
-  if (!can_draw_earlier_requests()) {
+  if (!has_earlier_requests(input_)) {
     throw UsageError("/store/mitigations",
                      "a cache can't start warm, since a trace has no requests before its first",
                      R"("warm": false, and a /warmup as long as the TTL)");
@@ -108,7 +105,7 @@ void Service::prefill_caches() {
 }
 
 void Service::fill_caches_at(Time time, Rate rate) {
-  if (has_page_readers_ && can_draw_earlier_requests()) fill_caches_for_trial(time, rate);
+  if (has_page_readers_ && has_earlier_requests(input_)) fill_caches_for_trial(time, rate);
 }
 
 Process Service::fill_caches_for_trial(Time time, Rate rate) {
@@ -118,47 +115,21 @@ Process Service::fill_caches_for_trial(Time time, Rate rate) {
 }
 
 void Service::replay_earlier_requests(Rate rate, Duration max_age, double required_requests) {
-  // These ids are not those of the run, whose keys the caches must not know in advance.
-  constexpr std::uint64_t kFirstId = std::uint64_t{1} << 62;
-  constexpr std::uint64_t kPilotRequests = 1000;
-  constexpr double kMaxReads = 50e6;
-  // The caches count as full after a round in which at most this share of lookups adds an entry.
-  constexpr std::uint64_t kRequestsPerRound = 10'000;
-  constexpr double kNegligibleShare = 0.0005;
-  const std::unique_ptr<Workload> workload = input_.copy_workload();
-  double reads = 0;
-  double lookups_in_round = 0;
-  double added_in_round = 0;
   std::vector<Key> parts;
-  for (std::uint64_t i = 0; reads < kMaxReads; ++i) {
-    const double age_s = rate.per_second == 0 ? 0 : static_cast<double>(i) / rate.per_second;
-    if (age_s >= seconds(max_age)) break;
-    if (i > 0 && i % kRequestsPerRound == 0) {
-      if (added_in_round <= kNegligibleShare * lookups_in_round) break;
-      added_in_round = lookups_in_round = 0;
-    }
-    if (i == kPilotRequests && reads / kPilotRequests * required_requests > kMaxReads) {
-      throw UsageError("/store/mitigations", "warming this cache takes over 50 million reads",
-                       R"(fewer "entries", a shorter "ttl", or "warm": false)");
-    }
-    const auto prefill_current_page = [&] {
-      ++lookups_in_round;
-      if (mitigations_.prefill(Duration{static_cast<std::int64_t>(1e9 * age_s)})) ++added_in_round;
-    };
-    Request request{.id = RequestId{kFirstId + i}};
-    workload->draw(request);
+  const auto show = [&](const Request& request, Duration age, PrefillCounts& counts) {
     if (!only_reads(request.operation)) log_writes_before_run(request);
-    if (look_up_page(request) != nullptr) prefill_current_page();
+    if (look_up_page(request) != nullptr) counts.count_lookup(mitigations_.prefill(age));
     parts.clear();
     const Table* const table = append_parts_of(request, parts);
-    reads += 1 + static_cast<double>(parts.size());
-    if (table == nullptr || table->cached_pages() == nullptr) continue;
+    counts.reads += static_cast<double>(parts.size());
+    if (table == nullptr || table->cached_pages() == nullptr) return;
     for (const Key& record : parts) {
       table->cached_pages()->begin_read_of_record(request, record);
-      prefill_current_page();
+      counts.count_lookup(mitigations_.prefill(age));
     }
-  }
-  mitigations_.end_prefill(reads < kMaxReads);
+  };
+  mitigations_.end_prefill(
+      show_earlier_requests(*input_.copy_workload(), rate, max_age, required_requests, show));
   for (const auto& table : tables_) {
     if (CachedPages* const pages = table->cached_pages()) pages->end_prefill();
   }

@@ -91,6 +91,7 @@ struct Listing {
   double shown{1};        ///< selectivity: share of the scanned videos that match
   std::uint32_t page{1};  ///< the page's number, from 1
 
+  std::uint64_t page_id() const { return group.id + page - 1; }
   /// The number of index entries that one partition reads for the page; at most
   /// VideoConfig::kMaxRowsRead.
   double rows_per_partition(const VideoConfig& config) const;
@@ -135,9 +136,22 @@ class Catalogue {
   std::uint32_t pick_tag_from_upload(const Key& video, std::uint64_t random_bits) const;
   /// The tag whose videos a request lists.
   std::uint32_t requested_tag(const Request& request) const {
-    const std::uint64_t bits = hash_integer(request.id.value);
-    if (uniform_unit_interval(hash_integer(~bits)) < config_.trending_tag) return 0;
-    return pick_tag_from_upload(request.key, bits);
+    if (const std::optional<std::uint32_t> tag = fixed_tag_of(request)) return *tag;
+    return is_for_trending_tag(request)
+               ? 0
+               : pick_tag_from_upload(request.key, hash_integer(request.id.value));
+  }
+  bool is_for_trending_tag(const Request& request) const {
+    return uniform_unit_interval(hash_integer(~hash_integer(request.id.value))) <
+           config_.trending_tag;
+  }
+  /// A request may carry its tag, instead of drawing one of its video.
+  static void fix_tag_of(Request& request, std::uint32_t tag) {
+    request.system_payload().position = std::uint64_t{tag} + 1;
+  }
+  static std::optional<std::uint32_t> fixed_tag_of(const Request& request) {
+    if (request.system_payload().position == 0) return {};
+    return static_cast<std::uint32_t>(request.system_payload().position - 1);
   }
   std::string name_of_creator(const Video& video) const;
 

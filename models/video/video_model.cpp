@@ -31,9 +31,8 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
  public:
   using ModelByRows::ModelByRows;
 
-  bool may_cache_reads() const override {
-    return has_cache_tier(store_) || config_.top_refresh > Duration{0};
-  }
+  bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }
+  bool has_node_caches() const override { return config_.top_refresh > Duration{0}; }
   bool guarantees_fresh_reads() const override {
     return serves_only_fresh_reads(store_) && !may_cache_reads() &&
            config_.view_batch == Duration{0} &&

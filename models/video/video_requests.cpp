@@ -157,7 +157,7 @@ Task<Reply> VideoService::read_list_page(CoordinatedRequest coordinated, const L
 Task<Reply> VideoService::read_top_list_through_cache(CoordinatedRequest coordinated,
                                                       Listing listing) {
   const Time began = simulation().now();
-  const std::uint64_t list = listing.group.id + listing.page - 1;
+  const std::uint64_t list = listing.page_id();
   if (const auto cached = top_lists_.look_up(coordinated.coordinator, list, began)) {
     top_lists_.count_hit(*cached, listing.group.id, began);
     ++counts_.cached;

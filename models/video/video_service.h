@@ -37,6 +37,7 @@ class VideoService final : public ServiceByRows<VideoService>,
 
   VideoService(const StoreConfig& store, const VideoConfig& config, const SystemInput& input);
 
+  void start() override;
   void report(SystemReport& report) const override;
   void describe_metrics(MetricSink& sink) const override;
   /// The replicas of the video record, excluding its index entries.

@@ -31,6 +31,9 @@ Popularity popularity_from_view_counts(const WeightedNumbers& views) {
   return p;
 }
 
+/// Stands for a hot tag in the metrics of keys.
+Key key_of_hot_tag(std::uint64_t tag) { return {.hash = hash_integer(~tag), .position = tag}; }
+
 }  // namespace
 
 VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& input,
@@ -60,6 +63,7 @@ double VideoStream::key_count() const {
 }
 
 std::string VideoStream::name_of(const Key& key) const {
+  if (key == key_of_hot_tag(key.position)) return fmt::format("tag {}", key.position);
   if (!views_) return DerivedWorkload::name_of(key);
   const VideoList& list = *catalogue_.imported_videos();
   const std::size_t number = list.index_of(key);
@@ -76,13 +80,26 @@ void VideoStream::shape(Request& request) {
   last_was_rising_ = !uploads && uniform_unit_interval(hash) <
                                      viral_creator_share_at(request.intended_start - kStart);
   request.system_payload() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
-  if (!last_was_rising_) return;
-  const std::uint64_t video = hash_integer(hash_integer(hash) % config_.rising.videos);
-  request.key = {.hash = video, .position = hash_integer(video)};
+  if (last_was_rising_) {
+    const std::uint64_t video = hash_integer(hash_integer(hash) % config_.rising.videos);
+    request.key = {.hash = video, .position = hash_integer(video)};
+  }
+  last_was_hot_tag_ = false;
+  if (operations_[request.operation.index()].access == Access::scan) aim_at_hot_tag(request);
+}
+
+void VideoStream::aim_at_hot_tag(Request& request) {
+  const bool is_aimed = is_last_request_aimed();
+  if (!is_aimed && !catalogue_.is_for_trending_tag(request)) return;
+  const std::uint32_t tag = is_aimed ? catalogue_.pick_tag_from_upload(request.key, 0) : 0;
+  Catalogue::fix_tag_of(request, tag);
+  last_was_hot_tag_ = operations_[request.operation.index()].name == "tag";
+  if (last_was_hot_tag_) request.key = key_of_hot_tag(tag);
 }
 
 void VideoStream::draw_video_by_view_count(Request& request, bool is_upload) {
-  const RandomBits bits = stream_.bits({.request = request.id.value});
+  const RandomBits bits =
+      stream_.bits({.request = is_last_request_aimed() ? request.key.hash : request.id.value});
   if (is_upload) {
     rank_ = views_->size();
     request.key = {.hash = bits.a, .position = hash_integer(bits.a)};

@@ -27,7 +27,7 @@ class VideoStream final : public DerivedWorkload {
   const Catalogue& catalogue() const { return catalogue_; }
 
   std::optional<std::uint64_t> last_rank() const override {
-    if (last_was_rising_) return {};
+    if (last_was_rising_ || last_was_hot_tag_) return {};
     return views_ ? std::optional{rank_} : DerivedWorkload::last_rank();
   }
   const Popularity& popularity() const override {
@@ -73,6 +73,8 @@ class VideoStream final : public DerivedWorkload {
 
  private:
   double viral_creator_share_at(Duration time) const;
+  /// Gives a list of the trending tag, or an aimed one, its tag, and a tag list also its key.
+  void aim_at_hot_tag(Request& request);
   void draw_video_by_view_count(Request& request, bool is_upload);
 
   std::span<const Operation> operations_;
@@ -85,6 +87,7 @@ class VideoStream final : public DerivedWorkload {
   RandomStream stream_;
   std::uint64_t rank_{};    ///< the popularity rank of the last request's video
   bool last_was_rising_{};  ///< whether the last request was for the creator who goes viral
+  bool last_was_hot_tag_{};
 };
 
 }  // namespace shardsim

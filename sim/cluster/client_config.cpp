@@ -50,6 +50,11 @@ void ClientConfig::describe(Fields& f) {
        {"none", "exactly the backoff"},
        {"decorrelated", "uniform between `backoff` and three times the previous wait"}}};
   f.field("timeout", timeout, "Client timeout of one attempt.", {Duration{1}, Duration::max()});
+  f.field("batch_timeout", batch_timeout,
+          "Timeout of batch work (the operations `batch` and `across`), after which it is not "
+          "retried. Unset: it is treated like other requests.");
+  if (batch_timeout == Duration{0})
+    f.objection("batch_timeout", "every batch request would fail; above 0s");
   f.field("retries", retries, "Maximum retries after the first attempt fails.",
           {0, ClientConfig::kMaxRetries});
   f.field("backoff", backoff, "Backoff before the first retry, before jitter is applied.");

@@ -61,6 +61,8 @@ struct ClientConfig {
   /// Independent clients, spread evenly over the zones; if empty, one per zone.
   std::optional<std::uint32_t> count{};
   std::uint32_t zones{1};  ///< the cluster's zone count; not a setting
+  /// Replaces `timeout` for batch work, which is then neither retried after a timeout nor hedged.
+  std::optional<Duration> batch_timeout{};
   void describe(Fields& f);
 
   static constexpr std::uint32_t kMostRetries SHARDSIM_ALIAS_OF(kMaxRetries);

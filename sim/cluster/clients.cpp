@@ -73,7 +73,7 @@ ClientCounters ClientCounters::since(const ClientCounters& earlier_snapshot) con
 
 Clients::Clients(Simulation& simulation, System& system, Workload& workload,
                  const ClientConfig& config, std::uint64_t seed, RequestLog& log,
-                 TiedRequests* ties)
+                 TiedRequests* ties, std::span<const Operation> operations)
     : simulation_(simulation),
       system_(system),
       workload_(workload),
@@ -82,6 +82,11 @@ Clients::Clients(Simulation& simulation, System& system, Workload& workload,
       timeouts_(simulation.timeout_list_for(config.timeout)),
       log_(log),
       ties_(ties) {
+  timeouts_by_operation_.fill(&timeouts_);
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (operations[i].is_batch && config.batch_timeout)
+      timeouts_by_operation_[i] = &simulation.timeout_list_for(*config.batch_timeout);
+  }
   const bool needs_tracking = system.watches_nodes() || config.circuit_breaker.on ||
                               config.retry_budget.on || config.hedge.on;
   if (!needs_tracking) return;
@@ -175,7 +180,7 @@ void Clients::start_request(const Request& request, Join<char>::Branch on_finish
   attempt.views = &tracking_->views;
   attempt.client = sending_client_index(request);
   if (tracking_->breakers) attempt.breakers = &*tracking_->breakers;
-  if (tracking_->hedges && system_.only_reads(request.operation)) {
+  if (tracking_->hedges && system_.only_reads(request.operation) && !has_batch_timeout(request)) {
     send_hedged(attempt, std::move(on_finished));
   } else {
     send_with_retries(attempt, std::move(on_finished));
@@ -202,7 +207,7 @@ Process Clients::send_with_retries(Attempt attempt, Join<char>::Branch on_finish
     Join<Reply> reply{simulation_, 1};
     const NodeId node = system_.serve(attempt, reply.branch());
     const bool is_probe = record_attempt_sent(attempt, node);
-    co_await reply.first(timeouts_);
+    co_await reply.first(timeouts_of(attempt.request));
     if (finish_request_unless_retrying(attempt, node, is_probe, reply.answers())) break;
     attempt.failed = node;
     co_await simulation_.delay(retry_backoff(attempt.request, attempt.number));
@@ -324,7 +329,7 @@ void Clients::finish_hedged_attempts(const Attempt& attempt, Hedges::Race race) 
 void Clients::set_send_time_and_deadline(Attempt& attempt) const {
   attempt.sent = simulation_.now();
   ++attempt.attempts;
-  attempt.context.deadline = attempt.sent + config_.timeout;
+  attempt.context.deadline = attempt.sent + timeouts_of(attempt.request).duration();
   if (spans_ != nullptr) [[unlikely]]
     attempt.context.traced =
         spans_->traced_request_number(attempt.request.id) & JobContext::kMaxTraced;
@@ -369,6 +374,7 @@ void Clients::record_attempt_abandoned(const Attempt& attempt, NodeId node, bool
 bool Clients::may_retry(const Attempt& failed_attempt, Failure failure) {
   static_assert(ClientConfig::kMaxRetries <= UINT8_MAX, "Attempt::number has 8 bits");
   if (failed_attempt.number >= config_.retries) return false;
+  if (failure == Failure::timeout && has_batch_timeout(failed_attempt.request)) return false;
   if (config_.retry_budget.on &&
       !tracking_->budgets[failed_attempt.request.zone.index()].try_withdraw_attempt(
           simulation_.now())) {

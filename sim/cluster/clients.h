@@ -189,7 +189,8 @@ class Clients {
  public:
   /// `ties` lets a hedge and its first attempt cancel each other; null if that is disabled.
   Clients(Simulation& simulation, System& system, Workload& workload, const ClientConfig& config,
-          std::uint64_t seed, RequestLog& log, TiedRequests* ties = nullptr);
+          std::uint64_t seed, RequestLog& log, TiedRequests* ties = nullptr,
+          std::span<const Operation> operations = {});
   Clients(const Clients&) = delete;
   Clients& operator=(const Clients&) = delete;
 
@@ -242,6 +243,12 @@ class Clients {
   /// `attempt` must live until end_request().
   void begin_request(Attempt& attempt);
   void end_request(const Attempt& last_attempt, const Reply& reply);
+  TimeoutList& timeouts_of(const Request& request) const {
+    return *timeouts_by_operation_[request.operation.index()];
+  }
+  bool has_batch_timeout(const Request& request) const {
+    return &timeouts_of(request) != &timeouts_;
+  }
   void set_send_time_and_deadline(Attempt& attempt) const;
   bool record_attempt_sent(const Attempt& attempt, NodeId node);
   void record_attempt_result(const Attempt& attempt, NodeId node, bool is_probe,
@@ -262,6 +269,7 @@ class Clients {
   WaitLog* waits_{};
   std::unique_ptr<Tracking> tracking_;
   ClientCounters counters_{};
+  std::array<TimeoutList*, UINT8_MAX + 1> timeouts_by_operation_{};
 };
 
 }  // namespace shardsim

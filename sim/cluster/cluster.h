@@ -97,6 +97,9 @@ class Cluster {
   CacheMachines* caches() const { return caches_.get(); }
   /// The reads of all front caches that the timeline has yet to record.
   CacheReads& unrecorded_cache_reads() { return unrecorded_cache_reads_; }
+  /// Empties the caches that a system keeps on its coordinators, which watch the count.
+  void flush_node_caches() { ++node_cache_flushes_; }
+  std::uint32_t node_cache_flushes() const { return node_cache_flushes_; }
 
   /// Adds a node to the cluster with the next unused NodeId. Unless the config lists its rack, it
   /// takes that of the ID which is lower by `vacated`, the number of newest nodes that have left.
@@ -249,6 +252,7 @@ class Cluster {
   std::unique_ptr<CacheMachines> caches_;
   const Nodes* cache_nodes_{};
   CacheReads unrecorded_cache_reads_{};
+  std::uint32_t node_cache_flushes_{};
 };
 
 using Detector SHARDSIM_ALIAS_OF(FailureDetector);

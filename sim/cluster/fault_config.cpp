@@ -124,7 +124,8 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   f.field("crash_caches", crash_caches,
           "Caches of /store/caches that crash and return empty: their numbers, or [\"all\"].");
   f.field("flush_caches", flush_caches,
-          "Caches of /store/caches that lose their entries: their numbers, or [\"all\"].");
+          "Caches of /store/caches that lose their entries: their numbers, or [\"all\"], which "
+          "also empties the caches on nodes.");
   for (const std::string& cache : caches()) {
     if (cache == kAllCaches || is_node_number(cache)) continue;
     f.objection(crash_caches.empty() ? "flush_caches" : "crash_caches",

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -61,6 +62,7 @@ struct EventConfig {
   std::optional<double> add_percent{};
   std::optional<double> remove_percent{};
   static constexpr std::string_view kAllCaches = "all";
+  bool flushes_all_caches() const { return std::ranges::count(flush_caches, kAllCaches) > 0; }
   /// The caches that the event crashes or flushes.
   const std::vector<std::string>& caches() const {
     return crash_caches.empty() ? flush_caches : crash_caches;

@@ -230,6 +230,7 @@ std::vector<NodeId> Incidents::affected_nodes(const EventConfig& event_config) c
 }
 
 void Incidents::begin_cache_faults(const EventConfig& event_config, FaultId fault) {
+  if (event_config.flushes_all_caches()) cluster_.flush_node_caches();
   CacheMachines* const caches = cluster_.caches();
   if (caches == nullptr) return;
   inject_cache_fault(parse_node_group(event_config.outage, cluster_.config().topology),

@@ -24,7 +24,8 @@ struct LimitKind {
   std::string_view name;     ///< key under /store/limits and under /metrics/limits
   std::string_view subject;  ///< what is limited, for messages
   bool is_guideline{};
-  bool is_rate{};  ///< the unit is operations per second; otherwise bytes
+  bool is_rate{};      ///< the unit is operations per second; otherwise bytes
+  bool is_per_node{};  ///< more nodes relieve it
 
   /// The multiple of the limit above which a design is disqualified.
   constexpr double tolerance() const { return is_guideline ? kGuidelineTolerance : 1; }
@@ -34,7 +35,10 @@ struct LimitKind {
 inline constexpr std::array<LimitKind, 5> kLimitKinds{{
     {.name = "partition_size", .subject = "largest partition"},
     {.name = "recommended_partition_size", .subject = "largest partition", .is_guideline = true},
-    {.name = "recommended_node_size", .subject = "data per node", .is_guideline = true},
+    {.name = "recommended_node_size",
+     .subject = "data per node",
+     .is_guideline = true,
+     .is_per_node = true},
     {.name = "key_reads", .subject = "reads of the hottest partition key", .is_rate = true},
     {.name = "key_writes", .subject = "writes of the hottest partition key", .is_rate = true},
 }};
@@ -46,6 +50,7 @@ struct LimitUse {
   double limit{};  ///< above 0
 
   const LimitKind& kind() const { return kLimitKinds[static_cast<std::size_t>(which)]; }
+  double usage() const { return value / (limit * kind().tolerance()); }
   bool disqualifies() const { return value > limit * kind().tolerance(); }
 };
 

@@ -28,6 +28,7 @@ struct Operation : Option {
   bool updates{};     ///< whether the operation may write only part of a record
   bool several{};     ///< whether it is a multi-key operation
   bool within_key{};  ///< whether a scan reads the records under one key instead of a key range
+  bool is_batch{};    ///< whether it is batch work; see ClientConfig::batch_timeout
 };
 
 /// Requests that take similar work: those of an operation, or of one statement of a schema.
@@ -124,6 +125,9 @@ class Workload {
   /// The popularity rank of the last request's key: 0 for the most popular one; nullopt if it is
   /// unknown. A new key has the rank key_count().
   virtual std::optional<std::uint64_t> last_rank() const { return {}; }
+  /// Whether the last request is an extra one that a challenge aims at its key. A system then
+  /// derives the same partition from that key each time.
+  virtual bool is_last_request_aimed() const { return false; }
 
   /// For traces: XXH64 (xxhash_of_name) of each cell of the last request's row, in the order of
   /// WorkloadInput::columns; 0 for an empty cell or a column that the file lacks. Valid until the
@@ -218,6 +222,7 @@ class DerivedWorkload : public Workload {
     return base_->earliest_send_time(client, request_number);
   }
   std::optional<std::uint64_t> last_rank() const override { return base_->last_rank(); }
+  bool is_last_request_aimed() const override { return base_->is_last_request_aimed(); }
   std::span<const std::uint64_t> last_row_cell_hashes() const override {
     return base_->last_row_cell_hashes();
   }

@@ -4,80 +4,20 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <cmath>
 #include <nlohmann/json.hpp>
-
-#include "sim/config/readable.h"
 
 namespace shardsim {
 
 namespace {
 
-constexpr auto kChallengeFailureNames = std::to_array<std::string_view>(
-    {"none", "data_loss", "errors", "overload", "backlog", "stalled_migration", "data_moved",
-     "bound", "no_requests", "limit", "refused"});
-
-/// "30%", "7.8%", "0.12%"
-std::string two_digit_percent(double share) {
-  if (share >= 0.1) return fmt::format("{:.0f}%", 100 * share);
-  return share < 1e-5 ? "0%" : fmt::format("{:.2g}%", 100 * share);
-}
-
-std::string bounded_value_text(double value, Dimension dimension) {
-  if (dimension == Dimension::share) return readable_percent(value);
-  if (dimension == Dimension::microseconds) return readable_us(value);
-  if (dimension == Dimension::seconds) return readable_us(1e6 * value);
-  if (dimension == Dimension::bytes) return readable_bytes(value);
-  if (dimension == Dimension::ops_per_s || dimension == Dimension::per_s)
-    return readable_count(value) + "/s";
-  return value >= 1000 ? readable_count(value) : fmt::format("{:.3g}", value);
-}
-
-void add_challenge_failure(ChallengeVerdict& verdict, ChallengeFailure failure,
-                           const std::string& cell, const std::string& reason) {
-  if (verdict.holds()) {
-    verdict = {failure, cell, reason};
-  } else {
-    verdict.reason += ", and " + reason;
-  }
-}
-
-void judge_data_moved(const ChallengeMetrics& run, ChallengeVerdict& verdict) {
-  const bool is_too_much = run.moved > run.ideal_moved * kMaxMovedFactor;
-  const bool is_too_little = run.moved < run.ideal_moved / kMaxMovedFactor;
-  if (!is_too_much && !is_too_little) return;
-  add_challenge_failure(
-      verdict, ChallengeFailure::data_moved, "moves " + two_digit_percent(run.moved),
-      fmt::format("{} of the data moves, {} the ideal {}", two_digit_percent(run.moved),
-                  is_too_much ? "more than twice" : "less than half",
-                  two_digit_percent(run.ideal_moved)));
-}
-
-void judge_challenge_bound(const ChallengeBound& bound, ChallengeVerdict& verdict) {
-  if (bound.is_upper ? bound.value <= bound.limit : bound.value >= bound.limit) return;
-  // A cell has no room for a whole path.
-  const std::string brief = bound.label.substr(bound.label.find_last_of("./") + 1);
-  if (std::isnan(bound.value)) {
-    add_challenge_failure(verdict, ChallengeFailure::bound, "no " + brief,
-                          bound.label + " is not measured");
-    return;
-  }
-  const std::string value = bounded_value_text(bound.value, bound.dimension);
-  add_challenge_failure(verdict, ChallengeFailure::bound, fmt::format("{} {}", brief, value),
-                        fmt::format("{} is {}, {} the bound of {}", bound.label, value,
-                                    bound.is_upper ? "above" : "below",
-                                    bounded_value_text(bound.limit, bound.dimension)));
-}
-
 void describe_challenge_verdict(const ChallengeVerdict& verdict, MetricSink& sink) {
   sink.integer("holds", verdict.holds() ? 1 : 0,
-               "1 if the design holds: at most 0.1% errors in the window, no data lost, no growing "
+               "1 if the design holds: few errors in the window, no data lost, no growing "
                "queue or backlog, no stalled migration, between half and twice the ideal share of "
                "the data moved, all bounds met, no limit broken and no call refused. Otherwise 0.");
   sink.called("the share of runs in which the design holds", "holds");
   sink.more_is_better();
-  sink.text("failure", challenge_failure_name(verdict.failure),
+  sink.text("failure", design_check_name(verdict.failure),
             "The first of data_loss, errors, overload, backlog, stalled_migration, data_moved, "
             "bound, no_requests, limit and refused that applies, or none.");
   sink.text("cell", verdict.cell, "That failure in brief, or else the peak utilization.");
@@ -118,21 +58,23 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.text("peak_resource", run.peak_resource,
             "That resource: cpu, core, disk, outbound, inbound, routers, consumer, row_lock, "
             "capacity, key_rate, caches or cache_network.");
-  sink.text("overload", run.overload, "The resource whose queue grows; empty if there is none.");
-  sink.text("growing_backlog", run.backlog, "The backlog that grows; empty if there is none.");
-  sink.text("data_loss", run.loss, "The data lost since the challenge began; empty if none was.");
-  sink.text("stalled_migration", run.stalled,
+  sink.text("overload", run.seen.overload,
+            "The resource whose queue grows; empty if there is none.");
+  sink.text("growing_backlog", run.seen.backlog, "The backlog that grows; empty if there is none.");
+  sink.text("data_loss", run.seen.loss,
+            "The data lost since the challenge began; empty if none was.");
+  sink.text("stalled_migration", run.seen.stalled,
             "The cause of a migration that does not progress; empty if there is none.");
-  sink.number("moved_over_all", run.moved,
+  sink.number("moved_over_all", run.seen.moved,
               "Share of the stored data that joins and leaves plan to move; null without any.");
   sink.called("the share of the data planned to move", "planned to move");
-  sink.number("ideal_over_all", run.ideal_moved,
+  sink.number("ideal_over_all", run.seen.ideal_moved,
               "Share of the cluster that joins or leaves; null if no node does.");
   sink.called("the ideal share of the data to move", "ideal to move");
 }
 
-std::vector<ChallengeBound> stored_challenge_bounds(const nlohmann::ordered_json& challenge) {
-  std::vector<ChallengeBound> bounds;
+std::vector<MeasuredBound> stored_challenge_bounds(const nlohmann::ordered_json& challenge) {
+  std::vector<MeasuredBound> bounds;
   for (auto& bound : challenge.value("bounds", nlohmann::ordered_json{})) {
     if (!bound.is_object() || !bound["metric"].is_string() || !bound["is_upper"].is_boolean() ||
         !bound["limit"].is_number() || !bound["value"].is_number())
@@ -165,44 +107,12 @@ bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double fro
 
 }  // namespace
 
-std::string_view challenge_failure_name(ChallengeFailure failure) {
-  return kChallengeFailureNames.at(static_cast<std::size_t>(failure));
-}
-
 ChallengeVerdict judge_challenge(const ChallengeMetrics& run) {
-  ChallengeVerdict verdict{.cell = fmt::format("{:.0f}%", 100 * run.peak_utilization)};
-  if (!run.loss.empty()) {
-    add_challenge_failure(verdict, ChallengeFailure::data_loss, "data lost",
-                          fmt::format("data is lost ({})", run.loss));
-  }
-  if (const double errors = ratio(run.errors, run.requests); errors > kMaxChallengeErrors) {
-    add_challenge_failure(verdict, ChallengeFailure::errors, two_digit_percent(errors) + " errors",
-                          two_digit_percent(errors) + " of the requests fail");
-  }
-  if (!run.overload.empty())
-    add_challenge_failure(verdict, ChallengeFailure::overload, "saturated", run.overload);
-  if (!run.backlog.empty())
-    add_challenge_failure(verdict, ChallengeFailure::backlog, "backlog", run.backlog);
-  if (!run.stalled.empty()) {
-    add_challenge_failure(verdict, ChallengeFailure::stalled_migration, "stalled",
-                          fmt::format("a migration is stalled ({})", run.stalled));
-  }
-  judge_data_moved(run, verdict);
-  for (const ChallengeBound& bound : run.bounds) judge_challenge_bound(bound, verdict);
-  if (run.requests == 0) {
-    add_challenge_failure(verdict, ChallengeFailure::no_requests, "no requests",
-                          "no request starts in the window");
-  }
-  if (!run.broken_limits.empty()) {
-    add_challenge_failure(
-        verdict, ChallengeFailure::limit, "over limit",
-        fmt::format("it breaks a limit ({})", fmt::join(run.broken_limits, ", ")));
-  }
-  if (run.refused > 0) {
-    add_challenge_failure(verdict, ChallengeFailure::refused, "refused",
-                          readable_percent(run.refused) + " of the calls are refused");
-  }
-  return verdict;
+  const std::vector<FailedCheck> failed = failed_checks(run.seen);
+  if (failed.empty()) return {.cell = fmt::format("{:.0f}%", 100 * run.peak_utilization)};
+  std::vector<std::string> reasons;
+  for (const FailedCheck& one : failed) reasons.push_back(one.reason);
+  return {failed[0].check, failed[0].brief, fmt::format("{}", fmt::join(reasons, ", and "))};
 }
 
 void describe_challenge(const ChallengeMetrics& run, MetricSink& sink) {
@@ -211,14 +121,25 @@ void describe_challenge(const ChallengeMetrics& run, MetricSink& sink) {
     describe_challenge_verdict(judge_challenge(run), sink);
     describe_challenge_requests(run, sink);
     describe_challenge_cluster(run, sink);
-    sink.list("bounds", run.bounds,
+    sink.list("bounds", run.seen.bounds,
               "The bounds of /challenge/slo, except those on operations without requests.",
-              [&](const ChallengeBound& bound) {
+              [&](const MeasuredBound& bound) {
                 sink.text("metric", bound.metric, "The metric, as a JSON pointer.");
                 sink.flag("is_upper", bound.is_upper, "Whether the limit is a maximum.");
                 sink.number("limit", bound.limit, "The limit, in the metric's unit.");
                 sink.number("value", bound.value, "The metric's value.", kLatency);
               });
+    sink.map(
+        "batch", "<operation>", run.batches,
+        "The batch operations that had requests in the window. Unlike in `ops`, these are followed "
+        "to their end.",
+        [](const BatchWork& batch) { return batch.operation; },
+        [&](const BatchWork& batch) {
+          sink.integer("started", batch.requests, "Requests that started in the window.");
+          sink.integer("succeeded", batch.completed, "Those that have succeeded.");
+          sink.number("slowest_us", batch.max_us, "The highest latency among those.");
+          sink.called("the time of the slowest <operation> request");
+        });
   });
 }
 
@@ -233,19 +154,17 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
     const auto found = stored->find(key);
     return found != stored->end() && found->is_number() ? found->get<double>() : 0.0;
   };
-  const auto failure =
-      std::ranges::find(kChallengeFailureNames, text("failure")) - kChallengeFailureNames.begin();
-  if (failure == std::ssize(kChallengeFailureNames)) return {};
-  return ChallengeOutcome{
-      .name = text("name"),
-      .verdict = {static_cast<ChallengeFailure>(failure), text("cell"), text("reason")},
-      .errors = number("error_fraction"),
-      .errors_before = number("error_before_fraction"),
-      .peak_utilization = number("peak_utilization"),
-      .peak_resource = text("peak_resource"),
-      .bounds = stored_challenge_bounds(*stored),
-      .is_streaming =
-          streams_for_nodes_between(metrics, number("window_start_s"), number("window_end_s"))};
+  const std::optional<DesignCheck> failure = design_check_named(text("failure"));
+  if (!failure) return {};
+  return ChallengeOutcome{.name = text("name"),
+                          .verdict = {*failure, text("cell"), text("reason")},
+                          .errors = number("error_fraction"),
+                          .errors_before = number("error_before_fraction"),
+                          .peak_utilization = number("peak_utilization"),
+                          .peak_resource = text("peak_resource"),
+                          .bounds = stored_challenge_bounds(*stored),
+                          .is_streaming = streams_for_nodes_between(
+                              metrics, number("window_start_s"), number("window_end_s"))};
 }
 
 }  // namespace shardsim

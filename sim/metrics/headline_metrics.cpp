@@ -13,6 +13,10 @@ std::string resolve_metric_pointer(std::string_view metric_name) {
   for (const auto& [metric, headline] : kHeadlineLabels) {
     if (headline == label) return std::string{metric};
   }
+  if (constexpr std::string_view kErrors = " errors"; metric_name.ends_with(kErrors)) {
+    metric_name.remove_suffix(kErrors.size());
+    return metric_pointer(fmt::format("ops.{}.latency_us.never_fraction", metric_name));
+  }
   // Tables and SLOs label an operation's latency "get p99".
   const std::size_t space = metric_name.find(" p");
   if (space == std::string_view::npos) return metric_pointer(metric_name);

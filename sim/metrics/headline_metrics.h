@@ -17,6 +17,8 @@ inline constexpr const char* kOfferedRequests = "/metrics/requests/offered";
 inline constexpr const char* kP99 = "/metrics/requests/latency_us/p99";
 /// The share of requests that failed or never got a reply.
 inline constexpr const char* kErrorRate = "/metrics/requests/latency_us/never_fraction";
+/// The same in a challenge's window, after its open requests have ended.
+inline constexpr const char* kChallengeErrors = "/metrics/challenge/error_fraction";
 inline constexpr const char* kMaxUtilization = "/metrics/hotspot/node/max";
 inline constexpr const char* kPeakUtilization = "/metrics/hotspot/peak/cpu";
 inline constexpr const char* kMaxConsumerUtilization = "/metrics/hotspot/consumer_max";

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <string_view>
 
@@ -23,10 +24,10 @@ std::string_view operation_of_bounded_metric(std::string_view metric) {
   return metric.substr(0, metric.find('/'));
 }
 
-Parsed<ChallengeBound> read_challenge_bound(const std::string& text, const Scenario& scenario,
-                                            const std::vector<MetricName>& declared) {
+Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenario& scenario,
+                                           const std::vector<MetricName>& declared) {
   const auto error = [&](const std::string& what) {
-    return Parsed<ChallengeBound>{.wrong = {.what = fmt::format("\"{}\": {}", text, what)}};
+    return Parsed<MeasuredBound>{.wrong = {.what = fmt::format("\"{}\": {}", text, what)}};
   };
   const std::optional<MetricBound> parts = split_metric_bound(text);
   if (!parts || parts->sign == '=')
@@ -48,22 +49,25 @@ Parsed<ChallengeBound> read_challenge_bound(const std::string& text, const Scena
   const Parsed<double> limit =
       parse_bound_in_unit(JsonValue::of_string(std::string{parts->bound}), name->unit);
   if (!limit.value) return error(limit.wrong.text());
-  return {.value = ChallengeBound{.label = std::string{parts->metric},
-                                  .metric = metric,
-                                  .dimension = dimension_of(*name),
-                                  .is_upper = parts->sign == '<',
-                                  .limit = *limit.value}};
+  const bool is_lag = name->background == Background::lag;
+  return {.value =
+              MeasuredBound{.label = is_lag ? "the " + name->heading : std::string{parts->metric},
+                            .metric = metric,
+                            .dimension = dimension_of(*name),
+                            .is_upper = parts->sign == '<',
+                            .limit = *limit.value,
+                            .is_lag = is_lag}};
 }
 
 }  // namespace
 
-std::vector<ChallengeBound> read_challenge_bounds(const Scenario& scenario,
-                                                  std::vector<Problem>& errors) {
-  std::vector<ChallengeBound> bounds;
+std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
+                                                 std::vector<Problem>& errors) {
+  std::vector<MeasuredBound> bounds;
   if (scenario.challenge.slo.empty()) return bounds;
   const std::vector<MetricName> declared = metric_names(scenario.system());
   for (const std::string& text : scenario.challenge.slo) {
-    const Parsed<ChallengeBound> read = read_challenge_bound(text, scenario, declared);
+    const Parsed<MeasuredBound> read = read_challenge_bound(text, scenario, declared);
     if (read.value) {
       bounds.push_back(*read.value);
     } else {
@@ -73,16 +77,20 @@ std::vector<ChallengeBound> read_challenge_bounds(const Scenario& scenario,
   return bounds;
 }
 
-void measure_challenge_bounds(std::vector<ChallengeBound>& bounds, const Numbers& metrics) {
+void measure_challenge_bounds(std::vector<MeasuredBound>& bounds, const Numbers& metrics) {
   const auto value_of = [&](const std::string& metric) {
     const auto found = metrics.find(metric);
     return found != metrics.end() ? found->second : kUnknown;
   };
-  std::erase_if(bounds, [&](const ChallengeBound& bound) {
+  std::erase_if(bounds, [&](const MeasuredBound& bound) {
     const std::string_view operation = operation_of_bounded_metric(bound.metric);
-    return value_of(fmt::format("/metrics/ops/{}/offered", operation)) == 0;
+    return value_of(fmt::format("/metrics/ops/{}/offered", operation)) == 0 ||
+           (bound.is_lag && std::isnan(value_of(bound.metric)));
   });
-  for (ChallengeBound& bound : bounds) bound.value = value_of(bound.metric);
+  for (MeasuredBound& bound : bounds) {
+    bound.value = value_of(bound.metric);
+    bound.is_estimate = value_of(estimate_marker_of(bound.metric)) > 0;
+  }
 }
 
 }  // namespace shardsim

@@ -11,10 +11,11 @@ namespace shardsim {
 class Scenario;
 
 /// The valid bounds of `challenge.slo`, without values. Each other one adds to `errors`.
-std::vector<ChallengeBound> read_challenge_bounds(const Scenario& scenario,
-                                                  std::vector<Problem>& errors);
+std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
+                                                 std::vector<Problem>& errors);
 
-/// Gives each bound its value, and drops those on operations that had no requests.
-void measure_challenge_bounds(std::vector<ChallengeBound>& bounds, const Numbers& metrics);
+/// Gives each bound its value, and drops those on operations that had no requests, and on the lag
+/// of background work that the design does not have.
+void measure_challenge_bounds(std::vector<MeasuredBound>& bounds, const Numbers& metrics);
 
 }  // namespace shardsim

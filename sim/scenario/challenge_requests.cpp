@@ -3,21 +3,47 @@
 #include <algorithm>
 
 #include "sim/cluster/attempt.h"
-#include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
+ChallengeRequests::ChallengeRequests(RequestLog& next, std::span<const Operation> operations,
+                                     Time start, Time window_start, Time window_end)
+    : next_(next),
+      start_(start),
+      window_start_(window_start),
+      window_end_(window_end),
+      by_operation_(operations.size()) {
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (operations[i].is_batch) by_operation_[i].latency.emplace();
+  }
+}
+
 void ChallengeRequests::offered(const Request& request) {
   Count& count = count_for(request.intended_start);
+  OfOperation& own = by_operation_[request.operation.index()];
   ++count.started;
-  ++count.open;
+  ++(own.is_batch() ? open_batches_ : count.open);
+  if (own.is_batch() && is_early(request.intended_start)) ++open_early_batches_;
+  if (is_in_window(request.intended_start)) {
+    ++own.started;
+    ++own.open;
+  }
   if (&count != &after_) next_.offered(request);
 }
 
 void ChallengeRequests::finished(const Attempt& last_attempt, const Reply& reply, Time end) {
-  Count& count = count_for(last_attempt.request.intended_start);
-  --count.open;
+  const Time start = last_attempt.request.intended_start;
+  Count& count = count_for(start);
+  OfOperation& own = by_operation_[last_attempt.request.operation.index()];
+  --(own.is_batch() ? open_batches_ : count.open);
+  if (own.is_batch() && is_early(start)) --open_early_batches_;
   if (!reply.is_success()) ++count.failed;
+  if (is_in_window(start)) {
+    --own.open;
+    if (!reply.is_success()) ++own.failed;
+    if (reply.is_success() && own.latency) own.latency->add(end - start);
+  }
   if (&count != &after_) next_.finished(last_attempt, reply, end);
 }
 
@@ -48,12 +74,12 @@ std::size_t ChallengeRequests::settled_parts(Time now) const {
   return count;
 }
 
-bool ChallengeRequests::is_hopeless(Time now) const {
+bool ChallengeRequests::is_hopeless(Time now, double allowed_error_rate) const {
   const std::size_t count = settled_parts(now);
   const Count known = sum_of_first(count);
   // Stopping later would save little, and understate errors that begin late in the window.
   return count >= kParts / 4 && count <= kParts / 2 &&
-         ratio(known.failed * count, known.started * kParts) > 10 * kMaxChallengeErrors;
+         ratio(known.failed * count, known.started * kParts) > 10 * allowed_error_rate;
 }
 
 }  // namespace shardsim

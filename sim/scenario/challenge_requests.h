@@ -3,8 +3,13 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
 
 #include "sim/cluster/request_log.h"
+#include "sim/cluster/workload.h"
+#include "sim/metrics/histogram.h"
 
 namespace shardsim {
 
@@ -17,12 +22,23 @@ class ChallengeRequests final : public RequestLog {
     std::uint64_t open{};
     std::uint64_t failed{};
   };
-  ChallengeRequests(RequestLog& next, Time start, Time window_start, Time window_end)
-      : next_(next), start_(start), window_start_(window_start), window_end_(window_end) {}
+  /// An operation's requests in the window.
+  struct OfOperation : Count {
+    std::optional<Histogram> latency{};  ///< of those that have succeeded; only for batch work
+    bool is_batch() const { return latency.has_value(); }
+  };
+  ChallengeRequests(RequestLog& next, std::span<const Operation> operations, Time start,
+                    Time window_start, Time window_end);
 
   void offered(const Request& request) override;
   void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
 
+  const std::vector<OfOperation>& by_operation() const { return by_operation_; }
+  /// The open batch requests: all, and those that started before the middle of the window.
+  std::uint64_t open_batches() const { return open_batches_; }
+  std::uint64_t open_early_batches() const { return open_early_batches_; }
+
+  // In these counts, a batch request is never open.
   const Count& before_window() const { return before_; }
   Count in_window() const { return sum_of_first(kParts); }
   std::uint64_t started_since_window_start() const { return in_window().started + after_.started; }
@@ -31,11 +47,15 @@ class ChallengeRequests final : public RequestLog {
   Count settled(Time now) const { return sum_of_first(settled_parts(now)); }
   /// Whether a quarter to half of the window is settled, and has failed ten times as many requests
   /// as the whole window may.
-  bool is_hopeless(Time now) const;
+  bool is_hopeless(Time now, double allowed_error_rate) const;
 
  private:
   static constexpr std::size_t kParts = 32;
   std::size_t part_at(Time time) const;
+  bool is_in_window(Time time) const { return window_start_ <= time && time < window_end_; }
+  bool is_early(Time time) const {
+    return time < window_start_ + (window_end_ - window_start_) / 2;
+  }
   Count& count_for(Time request_start);
   Count sum_of_first(std::size_t part_count) const;
   std::size_t settled_parts(Time now) const;
@@ -48,6 +68,9 @@ class ChallengeRequests final : public RequestLog {
   Count before_;
   std::array<Count, kParts> parts_{};
   Count after_;
+  std::vector<OfOperation> by_operation_;
+  std::uint64_t open_batches_{};
+  std::uint64_t open_early_batches_{};
 };
 
 }  // namespace shardsim

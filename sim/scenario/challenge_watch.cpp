@@ -6,14 +6,16 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
+#include "sim/config/json_value.h"
 #include "sim/config/readable.h"
 #include "sim/metrics/headline_metrics.h"
-#include "sim/metrics/limit_usage.h"
 #include "sim/metrics/metric_sinks.h"
+#include "sim/metrics/open_times.h"
 #include "sim/scenario/challenge_bounds.h"
 
 namespace shardsim {
@@ -23,7 +25,7 @@ namespace {
 /// A request that is still open this long after the load has ended counts as failed.
 constexpr Duration kMaxWaitForRequests = std::chrono::seconds{60};
 
-void measure_migrations(const SystemReport& report, ChallengeMetrics& run) {
+void measure_migrations(const SystemReport& report, Observations& run) {
   for (const RebalanceOperation& operation : report.rebalances) {
     if (operation.stopped_by) {
       run.stalled =
@@ -46,25 +48,42 @@ std::string describe_data_loss(const SystemReport& report,
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+/// How long the load goes on after the window for the sake of its batch requests.
+Duration max_wait_for_batches(const Scenario& scenario) {
+  const auto is_sent_batch = [&](const Operation& o) {
+    return o.is_batch && scenario.workload().may_have(o.name);
+  };
+  if (std::ranges::none_of(scenario.operations(), is_sent_batch)) return {};
+  return std::min(scenario.clients.batch_timeout.value_or(scenario.clients.timeout),
+                  kMaxWaitForRequests);
+}
+
 }  // namespace
 
 ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log)
     : scenario_(scenario),
       window_(scenario.duration - scenario.warmup),
-      end_of_load_(scenario.warmup + max_growth_watch_time(scenario)),
-      requests_(log, kStart + scenario.challenge.at, kStart + scenario.warmup,
-                kStart + scenario.duration),
+      end_of_growth_watch_(scenario.warmup + max_growth_watch_time(scenario)),
+      end_of_load_(
+          std::max(end_of_growth_watch_, scenario.duration + max_wait_for_batches(scenario))),
+      requests_(log, scenario.operations(), kStart + scenario.challenge.at,
+                kStart + scenario.warmup, kStart + scenario.duration),
       growth_(scenario, scenario.warmup),
       run_{.name = scenario.challenge.name,
            .start = scenario.challenge.at,
            .window_start = scenario.warmup} {
   std::vector<Problem> errors;
-  run_.bounds = read_challenge_bounds(scenario, errors);
+  run_.seen.bounds = read_challenge_bounds(scenario, errors);
   if (!errors.empty()) throw UsageError(errors);
+  const bool has_own_bounds = std::ranges::any_of(scenario.operations(), [&](const Operation& o) {
+    return run_.seen.has_own_error_bound(o.name);
+  });
+  hopeless_error_rate_ =
+      has_own_bounds ? 1 : std::max(run_.seen.allowed_error_rate(), kUsualFailures);
 }
 
 bool ChallengeWatch::has_bound_on(bool (*is_metric)(std::string_view)) const {
-  return std::ranges::any_of(run_.bounds, is_metric, &ChallengeBound::metric);
+  return std::ranges::any_of(run_.seen.bounds, is_metric, &MeasuredBound::metric);
 }
 
 void ChallengeWatch::open_window(const System& system) {
@@ -92,44 +111,50 @@ Duration ChallengeWatch::time_to_next_look(Duration now) const {
 
 void ChallengeWatch::observe(RunProgress progress) {
   now_ = progress.simulated;
-  if (is_growth_decided_) return;
+  if (is_growth_decided_ && next_batch_test_ == Duration::max()) return;
   progress.requests = requests_.started_since_window_start();
   growth_.observe(progress);
-  if (now_ >= next_growth_test_) decide_growth();
+  if (now_ >= next_batch_test_) watch_long_batches();
+  if (!is_growth_decided_ && now_ >= next_growth_test_) decide_growth();
 }
 
 void ChallengeWatch::close_window(const System& system, const SystemReport& report,
                                   std::string_view metrics) {
   run_.window_end = now_;
   std::vector<std::string> bounded;
-  for (const ChallengeBound& bound : run_.bounds) bounded.push_back(bound.metric);
+  for (const MeasuredBound& bound : run_.seen.bounds) bounded.push_back(bound.metric);
   numbers_ = parse_numeric_metrics(metrics, bounded);
   add_implied_headline_metrics(numbers_);
   count_losses(system, report);
   losses_["acknowledged writes"] = static_cast<double>(report.acknowledged_writes_lost);
-  run_.loss = describe_data_loss(report, losses_);
-  measure_migrations(report, run_);
+  run_.seen.loss = describe_data_loss(report, losses_);
+  measure_migrations(report, run_.seen);
   // A queued join or leave has no plan by which it could be judged.
   const auto planned = std::ranges::count_if(
       report.rebalances,
       [](const RebalanceOperation& operation) { return operation.ideal_fraction.has_value(); });
-  if (run_.stalled.empty() && !report.queued_rebalances.empty() &&
+  if (run_.seen.stalled.empty() && !report.queued_rebalances.empty() &&
       planned < std::ranges::count_if(scenario_.events, &EventConfig::changes_membership))
-    run_.stalled = report.queued_rebalances.front() + ", but an earlier migration has not ended";
-  if (growth_.can_judge()) measure_peak_utilization();
-  measure_product_limits();
+    run_.seen.stalled =
+        report.queued_rebalances.front() + ", but an earlier migration has not ended";
+  if (growth_.can_judge()) raise_peak_utilization(growth_.max_utilizations());
+  run_.seen.read_limits([&](const std::string& metric) {
+    const auto found = numbers_.find(metric);
+    return found != numbers_.end() ? found->second : kUnknown;
+  });
+  open_batches_ = requests_.open_batches();
+  if (requests_.open_early_batches() > 0) next_batch_test_ = now_ + window_;
   decide_growth();
 }
 
-void ChallengeWatch::measure_peak_utilization() {
-  const PerResource<double> utilizations = growth_.max_utilizations();
+void ChallengeWatch::raise_peak_utilization(const PerResource<double>& utilizations) {
   for (const ResourceDescription& r : kResourceKinds) {
     double utilization = utilizations[r.kind];
     if (r.is_quota()) {
       if (const auto found = numbers_.find(r.utilization); found != numbers_.end())
         utilization = found->second;
       // Burst capacity hides a saturated quota from the errors of a short run.
-      if (utilization > 1) run_.overload = r.phrase() + " is saturated";
+      if (utilization > 1) run_.seen.overload = r.phrase() + " is saturated";
     } else if (r.kind != ResourceKind::consumer) {
       utilization = std::min(utilization, 1.0);  // some work counts when it is queued
     }
@@ -139,15 +164,24 @@ void ChallengeWatch::measure_peak_utilization() {
   }
 }
 
-void ChallengeWatch::measure_product_limits() {
-  const auto value_of = [&](const std::string& metric) {
-    const auto found = numbers_.find(metric);
-    return found != numbers_.end() ? found->second : kUnknown;
-  };
-  run_.refused = std::fmax(value_of(kRefusedCalls), 0);
-  for (const LimitUse& use : measured_limit_usage(value_of)) {
-    if (use.disqualifies()) run_.broken_limits.push_back(broken_limit_text(use));
-  }
+void ChallengeWatch::watch_long_batches() {
+  constexpr double kNeverIdleResource = 0.99;
+  next_batch_test_ = Duration::max();
+  if (now_ > end_of_load_) return;
+  const PerResource<double> recent = growth_.recent_max_utilizations(window_);
+  raise_peak_utilization(recent);
+  // Scans yield between pages, so they pile up long before a queue shows it.
+  const bool piles_up =
+      requests_.open_batches() > std::exchange(open_batches_, requests_.open_batches()) + 1;
+  if (piles_up && std::ranges::max(recent.values) > kNeverIdleResource &&
+      run_.seen.overload.empty())
+    run_.seen.overload = "batch requests pile up on a saturated node";
+  if (has_open_batches()) next_batch_test_ = now_ + window_;
+}
+
+bool ChallengeWatch::has_open_batches() const {
+  return std::ranges::any_of(requests_.by_operation(),
+                             [](const auto& own) { return own.is_batch() && own.open > 0; });
 }
 
 void ChallengeWatch::decide_growth() {
@@ -160,25 +194,27 @@ void ChallengeWatch::decide_growth() {
   const double cpu = utilizations[ResourceKind::cpu];
   const double core = utilizations[ResourceKind::core];
   const std::string server = core > cpu ? "core" : "node";
-  if (run_.overload.empty()) run_.overload = growth_.what_saturates(server, kClearGrowth);
-  if (now_ >= end_of_load_) {
-    if (run_.overload.empty()) run_.overload = growth_.what_saturates(server);
-    run_.backlog = growth_.which_backlog_grows();
+  if (run_.seen.overload.empty()) run_.seen.overload = growth_.what_saturates(server, kClearGrowth);
+  if (now_ >= end_of_growth_watch_) {
+    if (run_.seen.overload.empty()) run_.seen.overload = growth_.what_saturates(server);
+    run_.seen.backlog = growth_.which_backlog_grows();
   } else if (judge_challenge(measured()).holds()) {
     is_growth_decided_ = std::max(cpu, core) < kNearlySaturated && growth_.what_grows().empty() &&
                          now_ - scenario_.warmup >= min_growth_watch_time(scenario_);
-    next_growth_test_ = std::min(now_ + window_, end_of_load_);
+    next_growth_test_ = std::min(now_ + window_, end_of_growth_watch_);
   }
 }
 
 bool ChallengeWatch::awaits_requests() const {
+  // Even a cell that has failed waits for an error rate that could name it.
   const ChallengeRequests::Count count = requests_.in_window();
   const std::uint64_t open = count.open + requests_.before_window().open;
-  double allowed = kMaxChallengeErrors;
-  for (const ChallengeBound& bound : run_.bounds) {
-    if (bound.metric == kChallengeErrors) allowed = std::min(allowed, bound.limit);
-  }
-  return open > 0 && ratio(count.failed + open, count.started) > allowed;
+  if (open > 0 && ratio(count.failed + open, count.started) > run_.seen.allowed_error_rate())
+    return true;
+  ChallengeMetrics run = measured();
+  if (!judge_challenge(run).holds()) return false;
+  count_errors(run, true);
+  return has_open_batches() || next_batch_test_ != Duration::max() || !judge_challenge(run).holds();
 }
 
 bool ChallengeWatch::needs_extra_time() const {
@@ -186,21 +222,67 @@ bool ChallengeWatch::needs_extra_time() const {
   return !is_growth_decided_ || (awaits_requests() && now_ < end_of_load_ + kMaxWaitForRequests);
 }
 
+void ChallengeWatch::count_errors(ChallengeMetrics& run, bool do_open_requests_fail) const {
+  run.requests = run.errors = 0;
+  run.seen.operations.clear();
+  for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
+    const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
+    const std::uint64_t errors = own.failed + (do_open_requests_fail ? own.open : 0);
+    run.requests += own.started;
+    run.errors += errors;
+    run.seen.operations.push_back({std::string{scenario_.operations()[i].name},
+                                   static_cast<double>(own.started), static_cast<double>(errors)});
+  }
+  if (is_hopeless()) {
+    const ChallengeRequests::Count settled = requests_.settled(kStart + now_);
+    run.requests = settled.started;
+    run.errors = settled.failed;
+  }
+  run.seen.error_rate = ratio(run.errors, run.requests);
+  run.seen.has_requests = run.requests > 0;
+}
+
+/// The window's metrics take a request that outlasts it for one that never ends.
+void ChallengeWatch::replace_censored_metrics(Numbers& numbers) const {
+  for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
+    const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
+    const std::string path = fmt::format("/metrics/ops/{}/latency_us/",
+                                         escape_pointer_segment(scenario_.operations()[i].name));
+    numbers[path + "never_fraction"] = ratio(own.failed, own.started);
+    if (!own.latency) continue;
+    const KaplanMeier ended{*own.latency, {}, own.failed};
+    for (const auto& [name, quantile] : {std::pair{"p50", 0.5},
+                                         {"p90", 0.9},
+                                         {"p95", 0.95},
+                                         {"p99", 0.99},
+                                         {"p999", 0.999},
+                                         {"p9999", 0.9999},
+                                         {"max", 1.0}})
+      numbers[path + name] = microseconds(std::optional{ended.percentile(quantile).value_or(0ns)});
+    numbers[path + "mean"] = own.failed > 0 ? kInfinite : std::fmax(1e-3 * ended.mean_ns(), 0);
+  }
+}
+
 ChallengeMetrics ChallengeWatch::measured() const {
   ChallengeMetrics run = run_;
   run.extra_time = now_ - run.window_end;
   run.requests_before = requests_.before_window().started;
   run.errors_before = requests_.before_window().failed;
-  const ChallengeRequests::Count count =
-      is_hopeless() ? requests_.settled(kStart + now_) : requests_.in_window();
-  run.requests = count.started;
-  run.errors = count.failed + (now_ >= end_of_load_ + kMaxWaitForRequests ? count.open : 0);
-  if (run.bounds.empty()) return run;
+  count_errors(run, now_ >= end_of_load_ + kMaxWaitForRequests);
+  for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
+    const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
+    if (!own.latency || own.started == 0) continue;
+    run.batches.push_back({std::string{scenario_.operations()[i].name}, own.started,
+                           own.latency->count(),
+                           microseconds(KaplanMeier{*own.latency, {}}.max_duration())});
+  }
+  if (run.seen.bounds.empty()) return run;
   JsonSink own;
   describe_challenge(run, own);
   Numbers numbers = numbers_;
   numbers.merge(parse_numeric_metrics(own.take()));
-  measure_challenge_bounds(run.bounds, numbers);
+  replace_censored_metrics(numbers);
+  measure_challenge_bounds(run.seen.bounds, numbers);
   return run;
 }
 

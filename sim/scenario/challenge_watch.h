@@ -16,9 +16,10 @@ struct SystemReport;
 
 /// Measures what judge_challenge() needs of a run, and decides how long the run goes on.
 ///
-/// All but two things are measured when the window closes. The run then continues under the same
-/// load while open requests of the window could change the verdict, and by whole windows while
-/// growth is undecided, up to max_growth_watch_time().
+/// Nearly everything is measured when the window closes. The run then continues under the same load
+/// while open requests of the window could change the verdict, and by whole windows while growth is
+/// undecided, up to max_growth_watch_time(). Batch requests that outlast half a window reach their
+/// full load only later, so the peak utilization covers the further windows until they have ended.
 class ChallengeWatch {
  public:
   /// `log` gets the requests that start before the window's end.
@@ -34,7 +35,7 @@ class ChallengeWatch {
   Duration time_to_next_look(Duration now) const;
   void observe(RunProgress progress);
   /// Whether errors have decided the run, so that the rest of the window can be skipped.
-  bool is_hopeless() const { return requests_.is_hopeless(kStart + now_); }
+  bool is_hopeless() const { return requests_.is_hopeless(kStart + now_, hopeless_error_rate_); }
   /// `metrics` is the JSON text of the run's other metrics.
   void close_window(const System& system, const SystemReport& report, std::string_view metrics);
   bool needs_extra_time() const;
@@ -42,13 +43,18 @@ class ChallengeWatch {
 
  private:
   void count_losses(const System& system, const SystemReport& report);
-  void measure_peak_utilization();
-  void measure_product_limits();
+  void raise_peak_utilization(const PerResource<double>& utilizations);
+  void watch_long_batches();
+  bool has_open_batches() const;
+  /// With `do_open_requests_fail`, the result if all open requests fail.
+  void count_errors(ChallengeMetrics& run, bool do_open_requests_fail) const;
+  void replace_censored_metrics(Numbers& numbers) const;
   void decide_growth();
   bool awaits_requests() const;
 
   const Scenario& scenario_;
   Duration window_;
+  Duration end_of_growth_watch_;
   Duration end_of_load_;
   ChallengeRequests requests_;
   GrowthWatch growth_;
@@ -58,6 +64,9 @@ class ChallengeWatch {
   Duration now_{};
   Duration next_growth_test_{Duration::max()};
   bool is_growth_decided_{};
+  Duration next_batch_test_{Duration::max()};
+  std::uint64_t open_batches_{};  ///< at the last test
+  double hopeless_error_rate_{};
 };
 
 }  // namespace shardsim

@@ -213,10 +213,15 @@ std::vector<double> GrowthWatch::utilizations_since(std::size_t first_look,
   return utilizations;
 }
 
-PerResource<double> GrowthWatch::max_utilizations() const {
+PerResource<double> GrowthWatch::max_utilizations() const { return recent_max_utilizations(last_); }
+
+PerResource<double> GrowthWatch::recent_max_utilizations(Duration time) const {
+  const auto first = static_cast<std::size_t>(
+      std::ranges::lower_bound(window_, window_.back().at_s - seconds(time), {}, &Look::at_s) -
+      window_.begin());
   PerResource<double> utilizations;
   for (const ResourceDescription& r : kResourceKinds)
-    utilizations[r.kind] = max_of(utilizations_since(0, r.kind));
+    utilizations[r.kind] = max_of(utilizations_since(first, r.kind));
   return utilizations;
 }
 

@@ -40,6 +40,8 @@ class GrowthWatch {
   std::string which_backlog_grows(double min_share = 0) const;
   /// That of the most loaded instance of each resource in the window; 0 for quotas.
   PerResource<double> max_utilizations() const;
+  /// The same in about the last `time` of the window.
+  PerResource<double> recent_max_utilizations(Duration time) const;
 
  private:
   struct NodeQueue {

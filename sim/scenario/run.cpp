@@ -99,7 +99,8 @@ class ScenarioRun {
                  challenge_ ? challenge_->request_log() : measured_log(),
                  uses_tied_requests(scenario.clients.hedge)
                      ? &cluster_.enable_tied_requests(scenario.seed)
-                     : nullptr) {
+                     : nullptr,
+                 scenario.operations()) {
     clients_.attach(cluster_.waits());
     recorder_.attach(cluster_.waits());
     if (plan.samples.empty()) return;

@@ -8,6 +8,7 @@
 
 #include "sim/cluster/failure_domains.h"
 #include "sim/cluster/listed_topology.h"
+#include "sim/cluster/read_guarantees.h"
 #include "sim/config/text.h"
 #include "sim/scenario/challenge_bounds.h"
 
@@ -260,6 +261,7 @@ void Scenario::describe_system(Fields& f) {
         events[i].resolve_percentages(cluster.nodes, store.nodes_per_shard);
         // All designs face the same challenge, with or without caches.
         if (events[i].caches().empty() || store.cache_machines > 0 ||
+            (events[i].flushes_all_caches() && system_part<ReadGuarantees>().has_node_caches()) ||
             (challenge.on && store.free_caches == 0))
           return;
         for (const char* event : {"crash_caches", "flush_caches"})

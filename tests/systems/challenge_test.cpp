@@ -62,7 +62,7 @@ TEST(ChallengeVerdict, LimitsAreInclusiveAndTheWorstFailureNamesTheCell) {
   EXPECT_EQ(judge_challenge(run).cell, "0.2% errors");
   EXPECT_EQ(judge_challenge(run).reason,
             "0.2% of the requests fail, and 4.9% of the data moves, less than half the ideal 10%");
-  EXPECT_EQ(judge_challenge({}).failure, ChallengeFailure::no_requests);
+  EXPECT_EQ(judge_challenge({}).failure, DesignCheck::no_requests);
 }
 
 // Each zone has one replica, so its two nodes share 1,000 writes/s at 500 us until one has left.
@@ -91,7 +91,7 @@ TEST(ChallengeRun, MeasuresTheWindowWhateverTheDuration) {
 }
 
 TEST(ChallengeVerdict, AnyRefusedCallFails) {
-  EXPECT_EQ(judge_challenge({.requests = 1, .refused = 1e-4}).failure, ChallengeFailure::refused);
+  EXPECT_EQ(judge_challenge({.requests = 1, .refused = 1e-4}).failure, DesignCheck::refused);
 }
 
 TEST(ChallengeRun, BrokenLimitFailsInTheRunsOwnVerdict) {

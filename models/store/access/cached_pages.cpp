@@ -159,6 +159,10 @@ void CachedPages::log_change(std::uint64_t topic) {
   if (tracks_any_write_) log_acknowledgment(key_of_topic(CacheablePage::kAnyWrite), 0);
 }
 
+void CachedPages::mark_lists_stale(const Key& partition_key) {
+  if (table_.key_scheme().is_composite_key()) log_acknowledgment(partition_key, 0);
+}
+
 void CachedPages::track_key_ranges(double keys) {
   positions_per_key_ = UINT64_MAX / static_cast<std::uint64_t>(std::max(keys, 1.0));
 }

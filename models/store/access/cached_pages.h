@@ -65,6 +65,8 @@ class CachedPages final : public PageWrites {
   void end_prefill() { invalidated_ = KeyMap<Time>{}; }
   /// Logs an acknowledged change of one of CacheablePage::topics.
   void log_change(std::uint64_t topic);
+  /// The lists of this partition key that have been read so far lack a write, but stay cached.
+  void mark_lists_stale(const Key& partition_key);
   /// From now on, each write changes the topic of its position, to within one of `keys` keys.
   void track_key_ranges(double keys);
   /// Sets `page` to the key range that `scan` reads; does nothing before track_key_ranges().

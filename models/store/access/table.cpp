@@ -1,6 +1,7 @@
 #include "models/store/access/table.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <utility>
 
@@ -27,7 +28,9 @@ Table::Table(const TableSetup& setup)
 }
 
 Task<Reply> Table::read(const CoordinatedRequest& coordinated, const ReadQuery& query) {
-  if (!query.is_point_read || !query.keys_are_records) return scans_.read(coordinated, query);
+  if (!query.is_point_read || !query.keys_are_records)
+    return check_against_pending_writes(scans_.read(coordinated, query), query.keys,
+                                        query.keys_are_records);
   return query.keys.size() == 1 ? get(coordinated, query.keys[0], query.row_size)
                                 : get_each(coordinated, query.keys, query.row_size);
 }
@@ -41,6 +44,39 @@ Task<Reply> Table::get_each(CoordinatedRequest coordinated, std::span<const Key>
   if (simulation().history() != nullptr) simulation().history()->reads_merged(all.answers());
   Reply reply = merge_into_one_access(all.answers(), true, size, read_counts_);
   reply.partitions_touched = partitions;
+  co_return reply;
+}
+
+void Table::add_pending_write(PendingWrites::Entry& entry, const Key& record) {
+  entry = {shards_.partition_key(record), record, simulation().now()};
+  pending_.add(entry);
+  if (CachedPages* pages = cached_pages()) pages->mark_lists_stale(entry.partition_key);
+}
+
+Task<Reply> Table::check_against_pending_writes(Task<Reply> read, std::span<const Key> keys,
+                                                bool are_records) {
+  if (pending_.empty()) return read;
+  const PendingWrites::Entry* missed = nullptr;
+  for (const Key& key : keys) {
+    const auto* oldest = pending_.oldest(shards_.partition_key(key), are_records ? &key : nullptr);
+    if (oldest != nullptr && (missed == nullptr || oldest->acknowledged < missed->acknowledged))
+      missed = oldest;
+  }
+  if (missed == nullptr) return read;
+  return count_as_stale(std::move(read), *missed);
+}
+
+Task<Reply> Table::count_as_stale(Task<Reply> read, PendingWrites::Entry missed) {
+  const Reply of_index = co_await read;
+  Reply reply = of_index;
+  reply.stale = std::max(1ns, simulation().now() - missed.acknowledged);
+  if (!reply.is_success() || reply.stale <= of_index.stale) co_return of_index;
+  read_counts_.stale_reads += of_index.stale == 0ns ? 1 : 0;
+  read_counts_.staleness += reply.stale - of_index.stale;
+  if (RunHistory* history = simulation().history())
+    history->reads_merged(std::array{of_index, reply});
+  // A cache may keep this reply.
+  if (CachedPages* pages = cached_pages()) pages->mark_lists_stale(missed.partition_key);
   co_return reply;
 }
 

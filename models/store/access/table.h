@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "models/store/access/partition_key_sampler.h"
+#include "models/store/access/pending_writes.h"
 #include "models/store/access/scans.h"
 #include "models/store/access/table_mitigations.h"
 #include "models/store/records/table_view.h"
@@ -37,9 +38,12 @@ class Table : public CountedByCluster {
   /// they all have the version of `key`.
   Task<Reply> get(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
-    if (mitigations_ != nullptr) [[unlikely]]
-      return mitigations_->access(coordinated, {key, size, records, true});
-    return get_record(coordinated, key, size, records);
+    if (mitigations_ == nullptr && pending_.empty()) [[likely]]
+      return get_record(coordinated, key, size, records);
+    return check_against_pending_writes(
+        mitigations_ == nullptr ? get_record(coordinated, key, size, records)
+                                : mitigations_->access(coordinated, {key, size, records, true}),
+        {&key, 1}, true);
   }
   Task<Reply> put(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
@@ -178,8 +182,15 @@ class Table : public CountedByCluster {
                  scan_partitions_of_keys(coordinated, seek_keys, rows, row_size))
 
  private:
+  friend class Outbox;
   friend class Scans;
   friend class TableMitigations;
+
+  // For the client, a read of an asynchronous index is stale if it lacks a pending write.
+  void add_pending_write(PendingWrites::Entry& entry, const Key& record);
+  Task<Reply> check_against_pending_writes(Task<Reply> read, std::span<const Key> keys,
+                                           bool are_records);
+  Task<Reply> count_as_stale(Task<Reply> read, PendingWrites::Entry missed);
 
   // The operations without mitigations.
   Task<Reply> get_record(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
@@ -267,6 +278,7 @@ class Table : public CountedByCluster {
   std::uint32_t partition_count_{};
   std::vector<std::uint32_t> last_count_;  ///< by partition: the last batch that included it
   std::unique_ptr<TableMitigations> mitigations_;
+  PendingWrites pending_;
   std::unique_ptr<PartitionKeySampler> key_sampler_;
   std::uint32_t until_key_sample_{UINT32_MAX};  ///< accesses until the next sample
   std::uint32_t number_;

@@ -352,8 +352,9 @@ Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
       of_indexes += all.partitions_touched;
     }
     for (const DueIndexWrites<RowIndexWrites>& due : call.index_writes) {
-      if (!may_continue(all, coordinated, incarnation)) deliver_from_outbox(coordinated, due.now);
-      deliver_from_outbox(coordinated, due.later);
+      if (!may_continue(all, coordinated, incarnation))
+        deliver_from_outbox(coordinated, due.now, false);
+      deliver_from_outbox(coordinated, due.later, all.is_success());
     }
   }
   // Service watches only the node to which the client sent the call.
@@ -468,9 +469,10 @@ bool CallExecutor::collect_index_writes(const ExpandedCall& call) {
 }
 
 void CallExecutor::deliver_from_outbox(const CoordinatedRequest& coordinated,
-                                       const RowIndexWrites& writes) {
+                                       const RowIndexWrites& writes, bool is_acknowledged) {
   if (writes.n == 0) return;
-  outbox_.deliver_in_background(*coordinated.attempt, coordinated.coordinator, writes);
+  outbox_.deliver_in_background<RowIndexWrites>(*coordinated.attempt, coordinated.coordinator,
+                                                writes, nullptr, is_acknowledged);
   // The next delivery copies the attempt too, and needs other random draws.
   for (std::uint32_t i = 0; i < writes.n; ++i) coordinated.attempt->next_table_operation_number();
 }

@@ -100,7 +100,8 @@ class CallExecutor final : public Service {
   Task<Reply> commit_shard_by_shard(CoordinatedRequest coordinated, const CallState* state);
   /// Puts the synchronous entries of the global indexes into batch_; false if there are none.
   bool collect_index_writes(const ExpandedCall& call);
-  void deliver_from_outbox(const CoordinatedRequest& coordinated, const RowIndexWrites& writes);
+  void deliver_from_outbox(const CoordinatedRequest& coordinated, const RowIndexWrites& writes,
+                           bool is_acknowledged);
 
   // In priced_calls.cpp.
   void charge_puts_as_commits();

@@ -104,17 +104,19 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   std::vector<std::string> all = flag_metrics();
   std::ranges::move(ranking_metrics(), std::back_inserter(all));
   for (const Expectation& part : criteria.objective) all.push_back(slo_metric(part));
-  for (const MetricName& m : background_work_metrics()) all.push_back(m.pointer);
+  for (const MetricName& m : background_work_metrics())
+    all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
   all.emplace_back(kMeanStoredBytes);
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));
   }
-  if (criteria.rank_by.empty()) return all;
-  const std::string ranked = operation_of_metric(all.emplace_back(column_metric(criteria.rank_by)));
-  if (ranked.empty()) return all;
-  all.push_back(operation_error_rate(ranked));
+  if (!criteria.rank_by.empty()) {
+    const std::string ranked =
+        operation_of_metric(all.emplace_back(column_metric(criteria.rank_by)));
+    if (!ranked.empty()) all.push_back(operation_error_rate(ranked));
+  }
   for (const Operation& operation : config.first->operations())
     all.push_back(operation_error_rate(escape_pointer_segment(operation.name)));
   return all;

@@ -71,6 +71,8 @@ TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> 
       grid[2 + m].push_back({metrics[m] == kMaxStoredBytes
                                  ? readable_bytes(value)
                                  : format_table_value(metrics[m], value)});
+      if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0)
+        grid[2 + m].back().text += " (estimate)";
     }
   }
   return grid;

@@ -374,6 +374,7 @@ std::string reason_for_ranking(const Ranking& ranking, const RankedGroup& group,
   std::string metric = contest.metric;
   switch (ranking.flags[loser]) {
     case DesignFlag::none:
+    case DesignFlag::overloaded:
       // A reason says why a value is worse in the usual sense.
       if (ranking.higher_is_better(metric) != more_is_better(metric)) return {};
       break;

@@ -37,8 +37,7 @@ std::vector<std::string> describe_broken_limits(const PointRuns& point) {
 
 double worst_limit_excess(const PointRuns& point) {
   double worst = 1;
-  for (const LimitUse& use : broken_limits_of(point))
-    worst = std::fmax(worst, use.value / (use.limit * use.kind().tolerance()));
+  for (const LimitUse& use : broken_limits_of(point)) worst = std::fmax(worst, use.usage());
   return worst;
 }
 

@@ -17,7 +17,6 @@ namespace {
 
 constexpr const char* kCacheMachineCount = "/metrics/caches/count";
 constexpr const char* kCacheMachineCores = "/metrics/caches/cores";
-constexpr const char* kJudgedErrorRate = "/metrics/challenge/error_fraction";
 constexpr const char* kDashboardFreshness = "/metrics/analytics/freshness_us/p99";
 constexpr const char* kSaltedRequests = "/metrics/mitigations/salting/hot_requests";
 
@@ -66,7 +65,12 @@ class PriceWriter {
   void add_range(const std::string& metric, const std::string& label, const char* qualifier = "") {
     const std::optional<PriceItem> highest = add_highest(metric, label);
     if (!highest) return;
-    std::string text = format_table_value(metric, highest->value);
+    const ScorecardCell& cell = design_.cells[highest->challenge];
+    // Nothing keeps growing in a cell that holds.
+    std::string text = std::isinf(highest->value) && cell.holds()
+                           ? "longer than the window"
+                           : format_table_value(metric, highest->value);
+    if (mean(cell, estimate_marker_of(metric)) > 0) text = "an estimated " + text;
     const double normal =
         card_.challenges[0] == kNormalChallenge ? mean(design_.cells[0], metric) : kUnknown;
     if (!(normal >= (1 - r_.criteria.matters) * highest->value)) {
@@ -86,7 +90,7 @@ class PriceWriter {
       };
       if ((harm.kind == HarmKind::stale_reads) == of_stale_reads &&
           std::ranges::any_of(design_.cells, has_it))
-        add_range(harm.metric == kErrorRate ? kJudgedErrorRate : harm.metric, harm.label);
+        add_range(harm.metric == kErrorRate ? kChallengeErrors : harm.metric, harm.label);
     }
   }
 
@@ -100,7 +104,7 @@ class PriceWriter {
       // A further lag adds to the price only if it is clearly longer.
       if ((1 - r_.criteria.matters) * highest <= stated) continue;
       add_range(m.pointer, m.heading);
-      stated = highest;
+      if (std::isfinite(highest)) stated = highest;
     }
     // A run that is shorter than a pane understates it.
     add_range(kDashboardFreshness, "p99 dashboard lag", "at least ");
@@ -172,7 +176,7 @@ DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::
 
 std::vector<std::string> price_metrics() {
   return {kMeanStoredBytes, kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
-          kRouterCores,     kJudgedErrorRate,      kDashboardFreshness, kSaltedRequests,
+          kRouterCores,     kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
           kMaxStoredBytes,  kUnfinishedMigrations, kChallengeMoved};
 }
 

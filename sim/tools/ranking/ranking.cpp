@@ -12,6 +12,7 @@
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/ranking/harms.h"
+#include "sim/tools/ranking/point_observations.h"
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/stats/slo.h"
@@ -63,6 +64,8 @@ class DesignRanker {
     if (has_challenges) {
       for (const Scorecard& card : r_.scorecards) add_groups_of_scorecard(card);
     } else {
+      for (const std::size_t d : all_)
+        r_.failures.push_back(failed_checks(observations_of_point(r_, d)));
       for (const auto& [conditions, designs] : group_designs_by_workload_and_hardware())
         r_.groups.push_back(rank_designs_in_group(conditions, designs));
     }
@@ -243,7 +246,12 @@ class DesignRanker {
     return designs;
   }
 
-  bool breaks_limit(std::size_t design) const { return !r_.broken_limits[design].empty(); }
+  bool fails(std::size_t design, DesignCheck check) const {
+    return find_failed_check(r_.failures[design], check) != nullptr;
+  }
+  bool grows(std::size_t design) const {
+    return fails(design, DesignCheck::overload) || fails(design, DesignCheck::backlog);
+  }
 
   std::vector<std::string> operation_error_rates(std::size_t design) const {
     std::vector<std::string> metrics;
@@ -291,29 +299,42 @@ class DesignRanker {
     flag(DesignFlag::baseline, [&](std::size_t d) {
       return !baseline.empty() && selection_matches_sweep_point(baseline, r_.points[d].values);
     });
-    flag(DesignFlag::breaks_limit, [&](std::size_t d) { return breaks_limit(d); });
+    flag(DesignFlag::breaks_limit, [&](std::size_t d) { return fails(d, DesignCheck::limit); });
     // If the product refuses calls under every plan, those with about the fewest still compete.
     constexpr double kRefusedShareMargin = 0.01;
     double fewest_refused = 1;
     for (const std::size_t d : designs)
       fewest_refused = std::fmin(fewest_refused, refused_share(r_.points[d]));
     flag(DesignFlag::refused_calls, [&](std::size_t d) {
-      return refused_share(r_.points[d]) >
-             (fewest_refused > 0 ? fewest_refused + kRefusedShareMargin : 0);
+      return fails(d, DesignCheck::refused) &&
+             (fewest_refused == 0 ||
+              refused_share(r_.points[d]) > fewest_refused + kRefusedShareMargin);
     });
-    const auto flag_more_of = [&](DesignFlag why, const std::string& harm, bool is_count) {
+    const auto flag_more_of = [&](DesignFlag why, DesignCheck check, const std::string& harm,
+                                  bool is_count) {
       if (r_.conditions_only || r_.metric == harm) return;
       const Designs worse = designs_with_more_of(harm, is_count, designs);
-      flag(why, [&](std::size_t d) { return std::ranges::count(worse, d) > 0; });
+      flag(why, [&](std::size_t d) { return fails(d, check) && std::ranges::count(worse, d) > 0; });
     };
     // Losses come before the SLO, which a design could otherwise meet by discarding its writes.
     for (const Harm& harm : harms_) {
       if (harm.kind == HarmKind::data_loss)
-        flag_more_of(DesignFlag::loses_data, harm.metric, harm.is_count);
+        flag_more_of(DesignFlag::loses_data, DesignCheck::data_loss, harm.metric, harm.is_count);
     }
-    flag(DesignFlag::misses_slo,
-         [&](std::size_t d) { return !meets_slo(r_.criteria.objective, r_.points[d]); });
-    flag_more_of(DesignFlag::more_errors, r_.error_metric, false);
+    flag(DesignFlag::misses_slo, [&](std::size_t d) { return fails(d, DesignCheck::bound); });
+    flag_more_of(DesignFlag::more_errors, DesignCheck::errors, r_.error_metric, false);
+    for (const std::size_t d : Designs{designs}) {
+      for (const FailedCheck& failed : r_.failures[d]) {
+        if (failed.operation.empty()) continue;
+        flag_more_of(DesignFlag::operation_fails, DesignCheck::errors,
+                     operation_error_rate(escape_pointer_segment(failed.operation)), false);
+      }
+    }
+    // Max throughput says by itself how far an overloaded design is behind.
+    const auto is_overloaded = std::bind_front(&DesignRanker::grows, this);
+    if (!r_.conditions_only && r_.metric != kMaxThroughput &&
+        !std::ranges::all_of(designs, is_overloaded))
+      flag(DesignFlag::overloaded, is_overloaded);
     if (!r_.metric.empty()) {
       flag(DesignFlag::no_value, [&](std::size_t d) { return !all_have_metric({d}, r_.metric); });
     }
@@ -489,12 +510,10 @@ class DesignRanker {
   }
 
   bool is_cluster_large_enough(std::size_t design) const {
-    if (breaks_limit(design) || r_.flags[design] == DesignFlag::loses_data) return false;
-    if (!r_.criteria.objective.empty()) return meets_slo(r_.criteria.objective, r_.points[design]);
-    return mean(design, kErrorRate) <= kUsualFailures &&
-           std::ranges::none_of(r_.points[design].runs, [](const RunRecord* run) {
-             return busiest_part(run->metrics).busy > kSaturated;
-           });
+    if (fails(design, DesignCheck::limit) || r_.flags[design] == DesignFlag::loses_data)
+      return false;
+    if (!r_.criteria.objective.empty()) return !fails(design, DesignCheck::bound);
+    return !fails(design, DesignCheck::errors) && !grows(design);
   }
 
   void find_smallest_sufficient_cluster(const Selection& conditions, const Designs& designs) {
@@ -525,19 +544,23 @@ class DesignRanker {
 }  // namespace
 
 std::string_view disqualification_label(DesignFlag flag) {
-  constexpr std::array<std::string_view, 9> kFlagTexts{"",
-                                                       "no value",
-                                                       "more errors",
-                                                       "misses SLO",
-                                                       "baseline",
-                                                       "breaks limit",
-                                                       "refused calls",
-                                                       "loses data",
-                                                       "fails challenge"};
+  constexpr std::array<std::string_view, 11> kFlagTexts{"",
+                                                        "no value",
+                                                        "more errors",
+                                                        "misses SLO",
+                                                        "baseline",
+                                                        "breaks limit",
+                                                        "refused calls",
+                                                        "loses data",
+                                                        "fails challenge",
+                                                        "operation fails",
+                                                        "overloaded"};
   return kFlagTexts[static_cast<std::size_t>(flag)];
 }
 
 int disqualification_order(DesignFlag flag) {
+  if (flag == DesignFlag::operation_fails || flag == DesignFlag::overloaded)
+    flag = DesignFlag::no_value;
   return flag == DesignFlag::baseline ? std::numeric_limits<int>::max() : static_cast<int>(flag);
 }
 

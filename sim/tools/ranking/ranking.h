@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/engine/alias.h"
+#include "sim/metrics/design_checks.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/ranking/harms.h"
 #include "sim/tools/ranking/scorecard.h"
@@ -17,9 +18,10 @@
 
 // The one rule by which every command ranks designs:
 //
-// 1. Designs that break a limit, lose clearly more data than the others, miss the SLO or have
-//    clearly more errors are flagged, and come last. A baseline follows them. If the metric is one
-//    operation's, only that operation's errors count. If all are flagged, the closest comes first.
+// 1. Designs that fail a check of design_checks.h are flagged, and come last. Lost data, errors and
+//    growth count only beside a rival with clearly less. A baseline follows them. If the metric is
+//    one operation's, only that operation's errors count. If all are flagged, the closest comes
+//    first.
 // 2. The rest are ranked by one metric; see choose_ranking_metric().
 // 3. A difference below `matters` is a tie, which only p99 breaks. If the confidence
 //    interval allows neither a winner nor a tie, the result is inconclusive.
@@ -67,7 +69,9 @@ enum class DesignFlag : std::uint8_t {
   breaks_limit,
   refused_calls,
   loses_data,
-  fails_challenge
+  fails_challenge,
+  operation_fails,
+  overloaded
 };
 /// The label of a disqualification, such as "misses SLO"; empty for `none`.
 std::string_view disqualification_label(DesignFlag flag);
@@ -147,6 +151,7 @@ struct Ranking {
   std::size_t best{};                                     ///< the best of the groups' first designs
   /// Empty without challenges. With them, `groups` has a group for each challenge of each.
   std::vector<Scorecard> scorecards{};
+  std::vector<std::vector<FailedCheck>> failures{};  ///< of each sweep point; empty with challenges
 
   /// The index of the sweep point with these values; points.size() if there is none.
   std::size_t index_of(const Selection& values) const {

@@ -157,6 +157,18 @@ class RankingWriter {
                          })));
   }
 
+  void write_failed_checks(const RankedGroup& group, DesignFlag flag, const char* heading) {
+    const Designs designs = designs_disqualified_for(group, flag);
+    if (designs.empty()) return;
+    const auto with_reasons = [&](std::size_t d) {
+      std::vector<std::string> reasons;
+      for (const FailedCheck& failed : r_.failures[d]) reasons.push_back(failed.reason);
+      return fmt::format("{} ({})", design_label(d), join_with_commas(reasons));
+    };
+    add_line(
+        fmt::format("{}, so ranked last: {}", heading, format_design_list(designs, with_reasons)));
+  }
+
   void write_disqualified_designs(const RankedGroup& group) {
     const auto missed = [&](std::size_t d) {
       return fmt::format("{} ({})", design_label(d), describe_slo_status(d));
@@ -179,6 +191,8 @@ class RankingWriter {
                            at_rate_of_designs(r_, d),
                            format_designs_with_values(d, r_.error_metric)));
     }
+    write_failed_checks(group, DesignFlag::operation_fails, "An operation fails");
+    write_failed_checks(group, DesignFlag::overloaded, "Overloaded");
     const auto label = [&](std::size_t design) { return design_label(design); };
     if (const Designs d = designs_disqualified_for(group, DesignFlag::loses_data); !d.empty())
       add_line("More data lost, so ranked last: " + format_design_list(d, label));

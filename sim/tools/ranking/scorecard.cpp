@@ -21,11 +21,11 @@ ScorecardCell with_problem_notes(ScorecardCell cell, const ProblemNotes& notes) 
   cell.is_applicable = !notes.inapplicable.contains(cell.run->point);
   cell.guarantees_fresh_reads = notes.with_fresh_reads.contains(cell.run->point);
   if (cell.utilization > 1 - kWantedHeadroom) return cell;
-  const ChallengeFailure failure = cell.run->metrics.challenge()->verdict.failure;
+  const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
   const auto slow = notes.slow_failovers.find(cell.run->point);
   if (slow != notes.slow_failovers.end() &&
-      (failure == ChallengeFailure::errors || failure == ChallengeFailure::bound ||
-       failure == ChallengeFailure::backlog))
+      (failure == DesignCheck::errors || failure == DesignCheck::bound ||
+       failure == DesignCheck::backlog))
     cell.cause = slow->second;
   return cell;
 }
@@ -123,7 +123,7 @@ ScorecardCell judge_challenge_run(const RunRecord& run) {
                      .resource = outcome->peak_resource,
                      .errors = outcome->errors,
                      .errors_before = outcome->errors_before,
-                     .loses_data = verdict.failure == ChallengeFailure::data_loss,
+                     .loses_data = verdict.failure == DesignCheck::data_loss,
                      .brief_reason = verdict.holds() ? "" : verdict.cell,
                      .reason = verdict.reason,
                      .is_streaming = outcome->is_streaming};

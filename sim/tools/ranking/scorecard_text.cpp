@@ -100,7 +100,7 @@ std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
     if (!cell.point) continue;
     for (const RunRecord* run : ranking.points[*cell.point].runs) {
       if (run->metrics.challenge() == nullptr) continue;
-      for (const ChallengeBound& bound : run->metrics.challenge()->bounds) {
+      for (const MeasuredBound& bound : run->metrics.challenge()->bounds) {
         if (!bound.is_upper || bound.limit <= 0 || bound.value <= highest_share * bound.limit)
           continue;
         highest_share = bound.value / bound.limit;

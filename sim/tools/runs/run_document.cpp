@@ -406,7 +406,10 @@ class RunFormatter {
     std::vector<std::string> items;
     for (const MetricName& metric : background_work_metrics()) {
       const double value = m_.find(metric.pointer).value_or(0);
-      if (value > 0) items.push_back(metric.heading + " " + format_value(metric.pointer, value));
+      const char* mark =
+          m_.find(estimate_marker_of(metric.pointer)).value_or(0) > 0 ? " (estimate)" : "";
+      if (value > 0)
+        items.push_back(metric.heading + " " + format_value(metric.pointer, value) + mark);
     }
     const double consumer = m_[kMaxConsumerUtilization];
     if (consumer > 0) items.push_back("max consumer utilization " + format_percent(consumer));

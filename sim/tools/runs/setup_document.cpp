@@ -180,6 +180,8 @@ class ConfigFormatter {
     const bool nodes_marked_down = run_["/metrics/faults/suspected"] > 0 || challenges_have_events_;
     if (run_[kErrorRate] > 0 || nodes_marked_down) {
       add_value("/clients/timeout", "{} timeout");
+      if (scenario_->clients.batch_timeout)
+        add_value("/clients/batch_timeout", "{} for batch work");
       add_value("/clients/retries", "up to {} retries");
     }
     // A shard list can set this default after the config has been read.

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/runner.h"
@@ -262,7 +263,10 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
                  .stop = options.stop}};
   advice.objective = options.objective;
   if (config.first->challenge.on) {
-    advice.objective.push_back({.metric = kChallengeErrors, .at_most = kMaxChallengeErrors});
+    std::vector<Problem> ignored;  // the config is valid
+    const Observations unmeasured{.bounds = read_challenge_bounds(*config.first, ignored)};
+    advice.objective.push_back(
+        {.metric = kChallengeErrors, .at_most = unmeasured.allowed_error_rate()});
     advice.objective.push_back({.metric = kChallengePeak, .at_most = 1 - kWantedHeadroom});
   }
   advice.carries = advice.objective.empty();

@@ -36,9 +36,9 @@ bool fails_at_any_load(const MetricValues& run) {
   if (run["/metrics/challenge/moved_over_all"] >
       kMaxMovedFactor * run["/metrics/challenge/ideal_over_all"])
     return true;
-  const ChallengeFailure failure = run.challenge()->verdict.failure;
-  return failure == ChallengeFailure::data_moved || failure == ChallengeFailure::refused ||
-         (failure == ChallengeFailure::data_loss && run[kChallengePeak] < kOverloadedPeak);
+  const DesignCheck failure = run.challenge()->verdict.failure;
+  return failure == DesignCheck::data_moved || failure == DesignCheck::refused ||
+         (failure == DesignCheck::data_loss && run[kChallengePeak] < kOverloadedPeak);
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 
 #include "sim/cluster/limits.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/design_checks.h"
+#include "sim/metrics/limit_usage.h"
 #include "sim/tools/search/challenge_steps.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/stats/slo.h"
@@ -279,14 +281,13 @@ LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options
     LoadOutcome outcome = try_cluster_size(search.test, search.rate, nodes, options);
     outcome.load = nodes;
     if (!outcome.passes()) return outcome;
-    // This is the only limit of a product that depends on the cluster size.
-    const MetricValues& run = *outcome.metrics;
-    const double size = run["/metrics/limits/recommended_node_size/value"] /
-                        (kGuidelineTolerance * run["/metrics/limits/recommended_node_size/limit"]);
-    if (size > 1) {
-      outcome.slo_ratio = size;
-      outcome.failure =
-          fmt::format("the data per node exceeds {}x the recommended size", kGuidelineTolerance);
+    Observations seen{.limits = measured_limit_usage(
+                          [&](const std::string& metric) { return (*outcome.metrics)[metric]; })};
+    // The other limits flag a design at any size.
+    std::erase_if(seen.limits, [](const LimitUse& use) { return !use.kind().is_per_node; });
+    for (const FailedCheck& failed : failed_checks(seen)) outcome.failure = failed.reason;
+    for (const LimitUse& use : seen.limits) {
+      if (use.disqualifies()) outcome.slo_ratio = std::max(outcome.slo_ratio, use.usage());
     }
     return outcome;
   } catch (const UsageError& e) {

@@ -152,24 +152,47 @@ std::string describe_growth(const GrowthWatch& watch, const MetricValues& run,
   return watch.what_grows(run[kMaxCoreUtilization] > run[kMaxUtilization] ? "core" : "node");
 }
 
-LoadOutcome judge_against_slo(const LoadTest& test, MetricValues run) {
-  const bool events_fail =
-      test.slo.empty() && test.unavoidable && *test.unavoidable > kUsualFailures / 10;
+bool do_events_cause_errors(const LoadTest& test) {
+  return test.slo.empty() && test.unavoidable && *test.unavoidable > kUsualFailures / 10;
+}
+
+/// The test's SLO, or else the bound on errors.
+std::vector<Expectation> bounds_of_trial(const LoadTest& test) {
+  if (!test.slo.empty()) return {test.slo.begin(), test.slo.end()};
   // The number of requests that an event hits is random, so the error rate at low load may be
   // exceeded by half, but by no more than two percentage points.
-  const double allowance =
-      events_fail ? std::min(1.5 * *test.unavoidable, *test.unavoidable + 0.02) : 0;
-  const Expectation error_bound{.metric = kFailedShare, .at_most = kUsualFailures + allowance};
-  LoadOutcome outcome{.slo_ratio = 0};
-  for (const Expectation& part : test.slo.empty() ? std::span{&error_bound, 1} : test.slo) {
-    const double ratio = slo_value_to_bound_ratio(part, run);
-    if (ratio <= outcome.slo_ratio) continue;
-    outcome.slo_ratio = ratio;
-    if (ratio <= 1) continue;
-    outcome.failure = events_fail        ? "the error rate clearly exceeds that at low load"
-                      : test.slo.empty() ? "the error rate exceeds 0.1%"
-                      : part.metric == kFailedShare ? "more than " + describe_slo_breach(part)
-                                                    : describe_slo_breach(part);
+  const double unavoidable = do_events_cause_errors(test) ? test.unavoidable.value_or(0) : 0;
+  return {{.metric = kFailedShare,
+           .at_most = kUsualFailures + std::min(1.5 * unavoidable, unavoidable + 0.02)}};
+}
+
+/// What happens beyond a limit that this bound sets.
+std::string describe_limiting_bound(const LoadTest& test, const Expectation& bound) {
+  if (do_events_cause_errors(test)) return "the error rate clearly exceeds that at low load";
+  if (test.slo.empty()) return "the error rate exceeds 0.1%";
+  return (bound.metric == kFailedShare ? "more than " : "") + describe_slo_breach(bound);
+}
+
+LoadOutcome outcome_of_trial(const LoadTest& test, MetricValues run, std::string growth = {}) {
+  const std::vector<Expectation> bounds = bounds_of_trial(test);
+  // A search's SLO is its whole goal, even if it does not bound the errors.
+  Observations seen{
+      .error_rate = run[kErrorRate], .max_error_rate = 1, .overload = std::move(growth)};
+  // Events strike the operations unequally, and only their total at low load is known.
+  if (test.probe->is_stationary()) seen.operations = operation_errors_in(run.numbers());
+  for (const Expectation& bound : bounds)
+    seen.bounds.push_back(measured_bound_of(bound, measured_slo_metric_value(bound, run)));
+  const std::vector<FailedCheck> failed = failed_checks(seen);
+
+  const auto usage = [&](const Expectation& bound) { return slo_value_to_bound_ratio(bound, run); };
+  const Expectation& tightest = *std::ranges::max_element(bounds, {}, usage);
+  LoadOutcome outcome{.slo_ratio = usage(tightest)};
+  if (const FailedCheck* overload = find_failed_check(failed, DesignCheck::overload)) {
+    outcome.failure = overload->reason;
+  } else if (find_failed_check(failed, DesignCheck::bound) != nullptr) {
+    outcome.failure = describe_limiting_bound(test, tightest);
+  } else if (!failed.empty()) {
+    outcome.failure = failed.front().reason;
   }
   outcome.metrics = std::make_shared<const MetricValues>(std::move(run));
   return outcome;
@@ -202,7 +225,7 @@ void add_errors_of_bursts(const LoadTrial& trial, double measured_before_s, Load
     const bool collapses = measured_s >= 2 * recovery_s && !whole_run.watch().what_grows().empty();
     const double errors = (run[kErrorRate] - usual) * trial.rate * std::max(measured_s, recovery_s);
     total.set(kErrorRate, collapses ? 1 : total[kErrorRate] + burst.share * errors);
-    outcome = judge_against_slo(test, total);
+    outcome = outcome_of_trial(test, total);
     if (errors >= 2) outcome.burst_of = burst.operation;  // one may be the request's own
     if (collapses) outcome.failure = "the cluster does not recover";
     if (!outcome.passes()) {
@@ -212,7 +235,7 @@ void add_errors_of_bursts(const LoadTrial& trial, double measured_before_s, Load
     untried_share -= burst.share;
     MetricValues at_worst = total;
     at_worst.set(kErrorRate, total[kErrorRate] + untried_share * errors);
-    if (judge_against_slo(test, std::move(at_worst)).passes()) return;
+    if (outcome_of_trial(test, std::move(at_worst)).passes()) return;
   }
 }
 
@@ -250,11 +273,10 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
                         .errors_fail = slo.empty(),
                         .growth_fails = growth_fails(),
                         .precision = slo.empty() ? precision : 0}};
-  LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(plan.scenario, &rule));
-  const std::string growth = growth_fails()
-                                 ? describe_growth(rule.watch(), *outcome.metrics, demand)
-                                 : describe_saturated_quota(*outcome.metrics);
-  if (!growth.empty()) outcome.failure = growth;
+  MetricValues metrics = trial.run_and_count(plan.scenario, &rule);
+  std::string growth = growth_fails() ? describe_growth(rule.watch(), metrics, demand)
+                                      : describe_saturated_quota(metrics);
+  LoadOutcome outcome = outcome_of_trial(*this, std::move(metrics), std::move(growth));
   // Only a whole budget has the exact number of each class. A part of it lacks one that it expects
   // three times with a probability of 5%.
   if (outcome.passes() && trial.tests_bursts())

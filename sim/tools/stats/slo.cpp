@@ -16,16 +16,18 @@ double slo_bound(const Expectation& condition) {
   return condition.at_most.value_or(condition.at_least.value_or(0));
 }
 
-/// The value relative to the bound; 1 if they are equal, also at 0.
-double ratio_to_slo_bound(const Expectation& condition, double value) {
-  const double bound = slo_bound(condition);
-  return value == bound ? 1 : condition.at_most ? value / bound : bound / value;
-}
-
 }  // namespace
 
 std::string slo_metric(const Expectation& condition) {
   return condition.metric == kFailedShare ? kErrorRate : condition.metric;
+}
+
+MeasuredBound measured_bound_of(const Expectation& condition, double value) {
+  return {.label = condition.metric,
+          .metric = slo_metric(condition),
+          .is_upper = condition.at_most.has_value(),
+          .limit = slo_bound(condition),
+          .value = value};
 }
 
 double measured_slo_metric_value(const Expectation& condition, const MetricValues& run) {
@@ -33,7 +35,8 @@ double measured_slo_metric_value(const Expectation& condition, const MetricValue
 }
 
 double slo_value_to_bound_ratio(const Expectation& condition, const MetricValues& run) {
-  const double used = ratio_to_slo_bound(condition, measured_slo_metric_value(condition, run));
+  const double used =
+      measured_bound_of(condition, measured_slo_metric_value(condition, run)).usage();
   if (std::isfinite(used)) return used;
   return std::max(std::exp(3), run[kErrorRate] / kUsualFailures);
 }
@@ -69,7 +72,7 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   std::vector<SloCheck> checks;
   for (const Expectation& part : slo) {
     const double value = point.mean(slo_metric(part));
-    const double usage = ratio_to_slo_bound(part, value);
+    const double usage = measured_bound_of(part, value).usage();
     checks.push_back({&part, value, std::isnan(usage) ? HUGE_VAL : usage});
   }
   std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);

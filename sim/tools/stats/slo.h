@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/metrics/design_checks.h"
 #include "sim/tools/settings/expectations.h"
 #include "sim/tools/stats/point_runs.h"
 
@@ -12,12 +13,12 @@
 
 namespace shardsim {
 
-/// The error rate that is tolerated where no SLO gives one.
-inline constexpr double kUsualFailures = 0.001;
-
 /// The JSON pointer of the metric that an SLO condition bounds, and its value in a run.
 std::string slo_metric(const Expectation& condition);
 double measured_slo_metric_value(const Expectation& condition, const MetricValues& run);
+
+/// A condition with its measured value, for failed_checks().
+MeasuredBound measured_bound_of(const Expectation& condition, double value);
 
 /// The value of a run relative to the bound: above 1, the part is missed. An infinite or missing
 /// value gives at least 20, and more with an error rate above 2%, so that a search still sees
@@ -29,7 +30,7 @@ struct SloCheck {
   const Expectation* part{};
   double value{};
   double usage{};  ///< the value relative to the bound
-  bool met() const { return usage <= 1; }
+  bool met() const { return measured_bound_of(*part, value).is_met(); }
   std::string text() const;  ///< "get p99 4.28ms < 15ms"
 };
 /// Checks each SLO condition at a sweep point; the worst result comes first.

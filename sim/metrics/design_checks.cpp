@@ -1,0 +1,236 @@
+#include "sim/metrics/design_checks.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "sim/config/json_value.h"
+#include "sim/config/readable.h"
+#include "sim/metrics/headline_metrics.h"
+#include "sim/metrics/limit_usage.h"
+
+namespace shardsim {
+
+namespace {
+
+using FailedChecks = std::vector<FailedCheck>;
+
+/// "30%", "7.8%", "0.12%"
+std::string two_digit_percent(double share) {
+  if (share >= 0.1) return fmt::format("{:.0f}%", 100 * share);
+  return share < 1e-5 ? "0%" : fmt::format("{:.2g}%", 100 * share);
+}
+
+std::string bounded_value_text(double value, Dimension dimension) {
+  if (dimension == Dimension::share) return readable_percent(value);
+  if (dimension == Dimension::microseconds) return readable_us(value);
+  if (dimension == Dimension::seconds) return readable_us(1e6 * value);
+  if (dimension == Dimension::bytes) return readable_bytes(value);
+  if (dimension == Dimension::ops_per_s || dimension == Dimension::per_s)
+    return readable_count(value) + "/s";
+  return value >= 1000 ? readable_count(value) : fmt::format("{:.3g}", value);
+}
+
+bool bounds_all_errors(const MeasuredBound& bound) {
+  return bound.is_upper && (bound.metric == kErrorRate || bound.metric == kChallengeErrors);
+}
+
+FailedChecks failure_if(bool fails, const char* brief, const std::string& reason) {
+  return fails ? FailedChecks{{.brief = brief, .reason = reason}} : FailedChecks{};
+}
+
+FailedChecks check_data_loss(const Observations& seen) {
+  return failure_if(!seen.loss.empty(), "data lost", fmt::format("data is lost ({})", seen.loss));
+}
+
+/// The error rate without the operations that have a bound of their own.
+double error_rate_without_own_bounds(const Observations& seen) {
+  OperationErrors rest;
+  bool has_own_bounds = false;
+  for (const OperationErrors& one : seen.operations) {
+    if (seen.has_own_error_bound(one.operation)) {
+      has_own_bounds = true;
+    } else {
+      rest.requests += one.requests;
+      rest.errors += one.errors;
+    }
+  }
+  return has_own_bounds ? ratio(rest.errors, rest.requests) : seen.error_rate;
+}
+
+/// An operation may exceed its allowed errors by one, and by four standard deviations. At exactly
+/// the allowed rate, it then fails in at most 0.2% of the runs.
+FailedChecks check_errors(const Observations& seen) {
+  const double allowed = seen.allowed_error_rate();
+  if (const double rate = error_rate_without_own_bounds(seen); rate > allowed) {
+    return {{.brief = two_digit_percent(rate) + " errors",
+             .reason = two_digit_percent(rate) + " of the requests fail"}};
+  }
+  FailedChecks failed;
+  for (const OperationErrors& one : seen.operations) {
+    const double expected = allowed * one.requests;
+    if (!(one.errors > 1 + expected + 4 * std::sqrt(expected)) ||
+        seen.has_own_error_bound(one.operation))
+      continue;
+    failed.push_back({.brief = one.operation + " fails",
+                      .reason = fmt::format("{:.0f} of the {:.0f} {} requests fail", one.errors,
+                                            one.requests, one.operation),
+                      .operation = one.operation});
+  }
+  return failed;
+}
+
+FailedChecks check_overload(const Observations& seen) {
+  return failure_if(!seen.overload.empty(), "saturated", seen.overload);
+}
+
+FailedChecks check_backlog(const Observations& seen) {
+  return failure_if(!seen.backlog.empty(), "backlog", seen.backlog);
+}
+
+FailedChecks check_migration_progress(const Observations& seen) {
+  return failure_if(!seen.stalled.empty(), "stalled",
+                    fmt::format("a migration is stalled ({})", seen.stalled));
+}
+
+FailedChecks check_data_moved(const Observations& seen) {
+  const bool is_too_much = seen.moved > seen.ideal_moved * kMaxMovedFactor;
+  const bool is_too_little = seen.moved < seen.ideal_moved / kMaxMovedFactor;
+  if (!is_too_much && !is_too_little) return {};
+  return {
+      {.brief = "moves " + two_digit_percent(seen.moved),
+       .reason = fmt::format("{} of the data moves, {} the ideal {}", two_digit_percent(seen.moved),
+                             is_too_much ? "more than twice" : "less than half",
+                             two_digit_percent(seen.ideal_moved))}};
+}
+
+FailedCheck describe_missed_bound(const MeasuredBound& bound) {
+  // A cell has no room for a whole path.
+  const std::string name =
+      bound.is_lag ? "lag" : bound.label.substr(bound.label.find_last_of("./") + 1);
+  if (std::isnan(bound.value))
+    return {.brief = "no " + name, .reason = bound.label + " is not measured"};
+  const std::string value = bounded_value_text(bound.value, bound.dimension);
+  return {.brief = fmt::format("{} {}{}", name, bound.is_estimate ? "~" : "", value),
+          .reason = fmt::format("{} is {}{}, {} the bound of {}", bound.label, value,
+                                bound.is_estimate ? " (estimate)" : "",
+                                bound.is_upper ? "above" : "below",
+                                bounded_value_text(bound.limit, bound.dimension))};
+}
+
+FailedChecks check_bounds(const Observations& seen) {
+  FailedChecks failed;
+  for (const MeasuredBound& bound : seen.bounds) {
+    if (!bound.is_met()) failed.push_back(describe_missed_bound(bound));
+  }
+  return failed;
+}
+
+FailedChecks check_has_requests(const Observations& seen) {
+  return failure_if(!seen.has_requests, "no requests", "no request starts in the window");
+}
+
+FailedChecks check_limits(const Observations& seen) {
+  std::vector<std::string> broken;
+  for (const LimitUse& use : seen.limits) {
+    if (use.disqualifies()) broken.push_back(broken_limit_text(use));
+  }
+  return failure_if(!broken.empty(), "over limit",
+                    fmt::format("it breaks a limit ({})", fmt::join(broken, ", ")));
+}
+
+FailedChecks check_refused_calls(const Observations& seen) {
+  return failure_if(seen.refused > 0, "refused",
+                    readable_percent(seen.refused) + " of the calls are refused");
+}
+
+struct ListedCheck {
+  DesignCheck check;
+  std::string_view name;
+  FailedChecks (*run)(const Observations&);
+};
+
+constexpr auto kDesignChecks = std::to_array<ListedCheck>({
+    {DesignCheck::data_loss, "data_loss", &check_data_loss},
+    {DesignCheck::errors, "errors", &check_errors},
+    {DesignCheck::overload, "overload", &check_overload},
+    {DesignCheck::backlog, "backlog", &check_backlog},
+    {DesignCheck::stalled_migration, "stalled_migration", &check_migration_progress},
+    {DesignCheck::data_moved, "data_moved", &check_data_moved},
+    {DesignCheck::bound, "bound", &check_bounds},
+    {DesignCheck::no_requests, "no_requests", &check_has_requests},
+    {DesignCheck::limit, "limit", &check_limits},
+    {DesignCheck::refused, "refused", &check_refused_calls},
+});
+
+}  // namespace
+
+std::vector<OperationErrors> operation_errors_in(const Numbers& metrics) {
+  constexpr std::string_view kPrefix = "/metrics/ops/";
+  constexpr std::string_view kSuffix = "/failed/total";
+  std::vector<OperationErrors> all;
+  for (const auto& [metric, errors] : metrics) {
+    if (!metric.starts_with(kPrefix) || !metric.ends_with(kSuffix)) continue;
+    const std::string operation = metric.substr(0, metric.size() - kSuffix.size());
+    const auto requests = metrics.find(operation + "/offered");
+    if (requests != metrics.end() && requests->second > 0)
+      all.push_back(
+          {unescape_pointer_segment(operation.substr(kPrefix.size())), requests->second, errors});
+  }
+  return all;
+}
+
+void Observations::read_limits(const std::function<double(const std::string&)>& value_of) {
+  limits = measured_limit_usage(value_of);
+  refused = std::fmax(value_of(kRefusedCalls), 0);
+}
+
+double Observations::allowed_error_rate() const {
+  double allowed = kUnknown;
+  for (const MeasuredBound& bound : bounds) {
+    if (bounds_all_errors(bound)) allowed = std::fmin(allowed, bound.limit);
+  }
+  return std::isnan(allowed) ? max_error_rate : allowed;
+}
+
+bool Observations::has_own_error_bound(std::string_view operation) const {
+  const std::string metric =
+      fmt::format("/metrics/ops/{}/latency_us/never_fraction", escape_pointer_segment(operation));
+  return std::ranges::count(bounds, metric, &MeasuredBound::metric) > 0;
+}
+
+std::string_view design_check_name(DesignCheck check) {
+  if (check == DesignCheck::none) return "none";
+  return std::ranges::find(kDesignChecks, check, &ListedCheck::check)->name;
+}
+
+std::optional<DesignCheck> design_check_named(std::string_view name) {
+  if (name == "none") return DesignCheck::none;
+  for (const ListedCheck& listed : kDesignChecks) {
+    if (listed.name == name) return listed.check;
+  }
+  return {};
+}
+
+std::vector<FailedCheck> failed_checks(const Observations& seen) {
+  FailedChecks all;
+  for (const ListedCheck& listed : kDesignChecks) {
+    for (FailedCheck& failed : listed.run(seen))
+      all.emplace_back(std::move(failed)).check = listed.check;
+  }
+  return all;
+}
+
+const FailedCheck* find_failed_check(const std::vector<FailedCheck>& failed, DesignCheck check) {
+  const auto found = std::ranges::find(failed, check, &FailedCheck::check);
+  return found == failed.end() ? nullptr : &*found;
+}
+
+std::string estimate_marker_of(std::string_view metric) {
+  return fmt::format("{}/estimated", metric.substr(0, metric.rfind('/')));
+}
+
+}  // namespace shardsim

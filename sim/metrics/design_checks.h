@@ -1,0 +1,112 @@
+#pragma once
+
+// The one list of checks that decides whether a design passes. A scorecard's cell, a search's trial
+// and a ranking each measure in their own way, and leave unset what they cannot observe. Nothing
+// here uses files, threads or exceptions.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/cluster/limits.h"
+#include "sim/metrics/metric_path.h"
+#include "sim/metrics/metric_sink.h"
+#include "sim/metrics/metric_unit.h"
+
+namespace shardsim {
+
+/// The error rate that is tolerated where no bound gives one.
+inline constexpr double kUsualFailures = 0.001;
+/// A join or leave may move this many times more, or less, than the ideal share of the data.
+inline constexpr double kMaxMovedFactor = 2;
+
+/// A bound of an SLO and the value that it applies to, in the unit of its metric.
+struct MeasuredBound {
+  std::string label{};   ///< the metric's name in messages
+  std::string metric{};  ///< its JSON pointer
+  Dimension dimension{};
+  bool is_upper{};
+  double limit{};
+  double value{kUnknown};
+  bool is_lag{};       ///< of background work, which a design may not have
+  bool is_estimate{};  ///< see estimate_marker_of()
+
+  /// The value relative to the limit; 1 if they are equal, also at 0.
+  double usage() const { return value == limit ? 1 : is_upper ? value / limit : limit / value; }
+  bool is_met() const { return is_upper ? value <= limit : value >= limit; }
+};
+
+struct OperationErrors {
+  std::string operation{};
+  double requests{};
+  double errors{};
+};
+
+/// The operations that had requests in a run.
+std::vector<OperationErrors> operation_errors_in(const Numbers& metrics);
+
+/// What has been measured of a design. The defaults pass all checks.
+struct Observations {
+  std::string loss{};  ///< "acknowledged writes: 12"
+  double error_rate{};
+  std::vector<OperationErrors> operations{};
+  /// A bound on errors replaces it.
+  double max_error_rate{kUsualFailures};
+  std::string overload{};  ///< "the most loaded node is saturated"
+  std::string backlog{};   ///< "the index backlog grows"
+  std::string stalled{};   ///< the cause of a migration that does not progress
+  /// Shares of the stored data; unknown without a join or leave.
+  double moved{kUnknown};
+  double ideal_moved{kUnknown};
+  std::vector<MeasuredBound> bounds{};
+  bool has_requests{true};
+  std::vector<LimitUse> limits{};
+  double refused{};  ///< the share of a schema's calls that the product refuses
+
+  /// Sets `limits` and `refused`. `value_of` gives NaN for a missing metric.
+  void read_limits(const std::function<double(const std::string&)>& value_of);
+  /// The error rate that all requests, and those of each operation without its own bound, may have.
+  double allowed_error_rate() const;
+  bool has_own_error_bound(std::string_view operation) const;
+};
+
+/// The checks, the worst first.
+enum class DesignCheck : std::uint8_t {
+  none,
+  data_loss,
+  errors,
+  overload,
+  backlog,
+  stalled_migration,
+  data_moved,
+  bound,
+  no_requests,
+  limit,
+  refused
+};
+
+/// The enumerator's name, as results store it.
+std::string_view design_check_name(DesignCheck check);
+std::optional<DesignCheck> design_check_named(std::string_view name);
+
+struct FailedCheck {
+  DesignCheck check{};
+  std::string brief{};      ///< in about ten columns: "30% errors"
+  std::string reason{};     ///< a clause: "30% of the requests fail"
+  std::string operation{};  ///< set if only the errors of one operation fail the check
+};
+
+/// Runs all checks, and returns those that fail in the order of DesignCheck.
+std::vector<FailedCheck> failed_checks(const Observations& seen);
+
+/// The first failure of a check; null if it passes.
+const FailedCheck* find_failed_check(const std::vector<FailedCheck>& failed, DesignCheck check);
+
+/// The metric beside `metric` that is above 0 if that is an estimate. Most have none.
+std::string estimate_marker_of(std::string_view metric);
+
+}  // namespace shardsim
