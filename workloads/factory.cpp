@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "sim/config/json_value.h"
 #include "sim/config/readable.h"
+#include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
 #include "workloads/generated.h"
@@ -20,7 +22,10 @@ namespace {
 
 class BuiltInWorkloadFactory final : public WorkloadFactory {
  public:
-  void set_key_exponent(double exponent) override { config_.keys.exponent = exponent; }
+  void set_key_exponent(double exponent) override {
+    key_exponent_ = exponent;
+    config_.keys.exponent = exponent;
+  }
   void describe(Fields& settings, std::span<const Operation> operations) override;
   bool may_have(std::string_view operation_name) const override {
     return has_trace_operations() || mix_includes(operation_name);
@@ -45,6 +50,7 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
   void check_workload_source_conflicts(Fields& settings) const;
   void check_operation_mix(Fields& settings, std::span<const Operation> operations) const;
   void report_unused_settings(Fields& settings, std::span<const Operation> operations) const;
+  void describe_history(Fields& settings, std::span<const Operation> operations);
   bool mix_includes(std::string_view operation) const;
   bool mix_includes(std::optional<OperationId> operation,
                     std::span<const Operation> operations) const {
@@ -68,6 +74,8 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
   bool has_trace_{};
   TraceConfig trace_{};
   std::string base_folder_{};
+  std::optional<double> key_exponent_;
+  JsonValue normal_section_;
 };
 
 void BuiltInWorkloadFactory::init_default_mix(std::span<const Operation> operations) {
@@ -123,11 +131,47 @@ void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operatio
       {1, 1000});
   settings.only_where(!config_.extra.empty() || settings.sets("extra"), "challenge",
                       [&](Fields& here) { describe_extra_requests(here, operations); });
+  settings.object(
+      "history",
+      "The records that have accumulated before the run: points, tweets, events or orders.",
+      [&](Fields& inner) { describe_history(inner, operations); });
+  if (has_trace_) {
+    settings.supplies("trace", "/workload/history");
+    settings.without_effect("history", "a trace has no requests before its first (./trace)");
+  }
 
   report_supplied_settings(settings);
   check_workload_source_conflicts(settings);
   check_operation_mix(settings, operations);
   report_unused_settings(settings, operations);
+}
+
+void BuiltInWorkloadFactory::describe_history(Fields& settings,
+                                              std::span<const Operation> operations) {
+  GeneratedConfig::History& history = config_.history;
+  settings.field("follows_skew", history.follows_skew,
+                 "Each key stores records in proportion to its share of the normal load, spread by "
+                 "its salts or splits.");
+  settings.field("size", history.size,
+                 "Their size without replicas and indexes; /workload/data_size sets it. 0: it "
+                 "follows from the system's retention.");
+  const JsonValue* normal = normal_section_.is_null() ? nullptr : &normal_section_;
+  settings.only_where(normal != nullptr || settings.sets("normal"), "challenge", [&](Fields& here) {
+    here.json("normal", normal, {"a workload", R"({"type": "object"})"},
+              "The workload that has accumulated them. A challenge that changes the load sets it "
+              "to the config's.");
+  });
+  if (normal == nullptr || normal == &normal_section_) return;
+  normal_section_ = *normal;
+  BuiltInWorkloadFactory own;
+  own.set_base_folder(base_folder_);
+  if (key_exponent_) own.set_key_exponent(*key_exponent_);
+  for (const Problem& error :
+       read_fields(normal_section_, "", [&](Fields& f) { own.describe(f, operations); }).errors)
+    settings.objection("normal", error.what);
+  // Only build() reads a file of rates.
+  if (own.config_.arrivals.steps.file.empty())
+    history.normal = std::make_shared<GeneratedConfig>(own.config_);
 }
 
 void BuiltInWorkloadFactory::describe_extra_requests(Fields& settings,

@@ -32,6 +32,23 @@ double effective_popularity_drift(const KeysConfig& config) {
   return drifts ? config.drift : 0;
 }
 
+WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadInput& input,
+                                  const Popularity& own_popularity) {
+  const GeneratedConfig& normal =
+      config.history.normal != nullptr ? *config.history.normal : config;
+  WorkloadHistory history{.per_s = Mix{normal.mix, input.operations}.operation_shares(),
+                          .size = config.history.size,
+                          .follows_skew = config.history.follows_skew};
+  const bool is_closed = normal.arrivals.process == ArrivalProcess::closed_loop;
+  const double rate = is_closed ? 0 : mean_rate(normal.arrivals, input.duration).per_second;
+  for (double& per_s : history.per_s) per_s *= rate;
+  // Drift gives each key its turn.
+  if (history.follows_skew && effective_popularity_drift(normal.keys) == 0)
+    history.popularity =
+        &normal == &config ? own_popularity : make_key_draw(normal.keys, input.seed)->popularity();
+  return history;
+}
+
 }  // namespace
 
 GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const WorkloadInput& input)
@@ -60,7 +77,8 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
       think_stream_(input.seed, Purpose::think_time),
       newest_(config.keys.count - 1),
       run_duration_(input.duration),
-      extra_(config.extra, mean_rate_, config.keys.count, input) {
+      extra_(config.extra, mean_rate_, config.keys.count, input),
+      history_(history_of_config(config, input, popularity_)) {
   for (const Operation& o : input.operations) {
     written_share_.push_back(o.updates ? static_cast<float>(config.update_share) : 1.0F);
   }

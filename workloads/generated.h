@@ -30,6 +30,12 @@ struct GeneratedConfig {
   ScanLength scan_length{};
   std::uint32_t multi_keys{24};
   std::vector<ExtraConfig> extra{};
+  struct History {
+    bool follows_skew{};
+    Bytes size{};
+    std::shared_ptr<const GeneratedConfig>
+        normal{};  ///< null unless a challenge has changed the load
+  } history{};
 };
 
 /// Generates requests from distributions. The content of request i depends only on the seed and i,
@@ -77,6 +83,7 @@ class GeneratedWorkload final : public Workload {
     return {Workload::pace().first, mean_rate_.per_second};
   }
   std::vector<double> operation_shares() const override;
+  WorkloadHistory history() const override { return history_; }
   double mean_rows() const override { return config_.scan_length.mean(); }
   Key further_key(const Request& request, std::uint32_t key_index_in_request) const override;
   double mean_keys() const override { return config_.multi_keys; }
@@ -126,6 +133,7 @@ class GeneratedWorkload final : public Workload {
   std::uint64_t arrivals_drawn_{};
   std::optional<std::uint64_t> hot_key_{};  ///< of the extra request being drawn
   bool is_aimed_{};
+  WorkloadHistory history_;
 };
 
 /// One of YCSB's core workloads, under the name "ycsb_a" … "ycsb_f". All have records of 10 fields

@@ -75,7 +75,7 @@ struct HotKeyConfig {
 
 /// The `keys` section.
 struct KeysConfig {
-  static constexpr std::uint64_t kMaxKeys = 10'000'000'000;
+  static constexpr std::uint64_t kMaxKeys = 100'000'000'000'000;
 
   std::uint64_t count{1'000'000};
   KeyDistribution distribution{KeyDistribution::zipf};

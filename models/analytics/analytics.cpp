@@ -99,7 +99,7 @@ Analytics::Analytics(const StoreConfig& store, const AnalyticsConfig& config,
                                         ? EventPartitioner::kHeavyClientInterval
                                         : Duration{0})),
       log_(config.partitions),
-      stored_log_(input.workload, config, log_, cluster_),
+      stored_log_(input, config, log_, store.mitigations),
       clients_at_start_(input.workload, by_client_),
       events_(add_table(kEventsTable, stored_log_, input.workload.mean_value_size(), log_.scheme(),
                         true)),

@@ -109,7 +109,7 @@ void AnalyticsConfig::describe_event_settings(Fields& settings) {
   settings.field(
       "retention", retention,
       "How long the log keeps an event. It starts with the events of this period, at the "
-      "workload's mean rate. Unset: it starts with one event per client, and keeps all.",
+      "normal rate. Unset: it starts with one event per client, and keeps all.",
       {Duration{1'000'000}, std::chrono::hours{24 * 3650}});
   settings.field("late_share", late_share, "Fraction of events that arrive late.", {0, 1});
   settings.field("late_by", late_by,

@@ -6,17 +6,46 @@
 
 namespace shardsim {
 
-StoredLog::StoredLog(const Workload& workload, const AnalyticsConfig& config,
-                     const LogPartitions& log, Cluster& cluster)
-    : workload_(workload),
+StoredLog::StoredLog(const SystemInput& input, const AnalyticsConfig& config,
+                     const LogPartitions& log, const MitigationsConfig& mitigations)
+    : workload_(input.workload),
+      history_(input.workload, mitigations),
+      seed_(input.seed),
       config_(config),
       log_(log),
-      simulation_(cluster.simulation()),
+      simulation_(input.cluster.simulation()),
       appended_(log.partition_count()),
       assigned_(log.partition_count()),
       ends_(log.partition_count()) {
-  cluster.counters().add_without_warmup_reset(
+  input.cluster.counters().add_without_warmup_reset(
       [this] { return std::as_writable_bytes(std::span{appended_}); });
+  if (history_.follows_skew() && !config.is_partitioned_by_time()) assign_history();
+}
+
+void StoredLog::assign_history() {
+  constexpr std::uint64_t kEventsPerPartition = 128;
+  constexpr std::uint64_t kMinEvents = 1u << 15;
+  const std::uint64_t count = std::max(kMinEvents, kEventsPerPartition * log_.partition_count());
+  const EventSource source{config_, seed_};
+  EventPartitioner partitioner{config_, seed_};
+  std::vector<PageEvent> events;
+  KeyMap<double> shares;  // by partition key
+  for (std::uint64_t i = 0; i < count; ++i) {
+    // A prime stride mixes the clients, for partitioners that choose by load.
+    constexpr std::uint64_t kStride = 1'000'003;
+    const Key client =
+        workload_.key(history_.owner_of(i * kStride % count, static_cast<double>(count)).rank)
+            .value();
+    const PageEvent& event = events.emplace_back(
+        source.page_event_of({.id = RequestId{i}, .key = client, .last_key = client}));
+    shares.add(partitioner.partition_key_of(event)) += 1 / static_cast<double>(count);
+    if (config_.detects_heavy_clients()) partitioner.assign_partition(event, kStart);
+  }
+  for (PageEvent& event : events) {
+    event.salt = history_.salt_of(0, *shares.find(partitioner.partition_key_of(event)), event.id);
+    ++assigned_[partitioner.assign_partition(event,
+                                             kStart + EventPartitioner::kHeavyClientInterval)];
+  }
 }
 
 void StoredLog::update_partition_sizes() const {
@@ -25,20 +54,20 @@ void StoredLog::update_partition_sizes() const {
   updated_at_ = simulation_.now();
   const auto appended =
       static_cast<double>(std::accumulate(appended_.begin(), appended_.end(), std::uint64_t{0}));
-  double history = workload_.key_count();
+  // Closed-loop clients have no rate until they run, and so no history.
+  double history = history_.record_count(config_.retention)
+                       .value_or(config_.retention ? 0 : workload_.key_count());
   double kept = 1;  // the share of the appended events that has not expired
   if (config_.retention) {
     const double retention_s = seconds(*config_.retention);
     const double elapsed_s = seconds(updated_at_ - kStart);
-    // Closed-loop clients have no rate until they run, and so no history.
-    const double rate = workload_.closed_loop_clients() > 0 ? 0 : workload_.mean_rate().per_second;
-    history = rate * workload_.operation_shares().front() * std::max(retention_s - elapsed_s, 0.0);
+    history *= std::max(1 - elapsed_s / retention_s, 0.0);
     kept = elapsed_s > retention_s ? retention_s / elapsed_s : 1;
   }
   history = std::max(history, 1.0);  // a table is never empty
   const double assigned = std::accumulate(assigned_.begin(), assigned_.end(), 0.0);
-  const bool is_history_even =
-      !config_.retention || config_.is_partitioned_by_time() || assigned == 0;
+  const bool is_history_even = !(config_.retention || history_.has_stated_size()) ||
+                               config_.is_partitioned_by_time() || assigned == 0;
   double sum = 0;
   for (std::size_t p = 0; p < appended_.size(); ++p) {
     const auto own = static_cast<double>(appended_[p]);

@@ -7,7 +7,9 @@
 #include "models/analytics/analytics_config.h"
 #include "models/analytics/event_partitioner.h"
 #include "models/store/records/keys.h"
+#include "models/store/records/record_history.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
 
 namespace shardsim {
@@ -15,19 +17,19 @@ namespace shardsim {
 /// The events that the log stores: those from before the run, and those appended since, as far as
 /// they are within the retention.
 ///
-/// Without a retention, the log starts with one event per client. With one, it starts with the
-/// events of that period at the workload's mean rate. They are divided among the partitions as the
-/// run's events are assigned, or evenly if the log is partitioned by time.
+/// Without a retention or a stated size, the log starts with one event per client. The older events
+/// are divided evenly if the log is partitioned by time. Otherwise they are divided as those of the
+/// normal load if the history follows its skew, and else as the run's own.
 class StoredLog final : public Keys {
  public:
-  StoredLog(const Workload& workload, const AnalyticsConfig& config, const LogPartitions& log,
-            Cluster& cluster);
+  StoredLog(const SystemInput& input, const AnalyticsConfig& config, const LogPartitions& log,
+            const MitigationsConfig& mitigations);
   StoredLog(const StoredLog&) = delete;
   StoredLog& operator=(const StoredLog&) = delete;
 
   /// Counts an event that is sent to the partition, even if a fault keeps it from being stored.
   void assign(std::uint32_t partition) {
-    ++assigned_[partition];
+    if (!history_.follows_skew()) ++assigned_[partition];
     is_outdated_ = true;
   }
   void append(std::uint32_t partition) {
@@ -44,8 +46,12 @@ class StoredLog final : public Keys {
  private:
   /// Recomputes ends_ if events were appended or time has passed.
   void update_partition_sizes() const;
+  /// Sets assigned_ from a sample of the history, which a partitioner of its own divides.
+  void assign_history();
 
   const Workload& workload_;
+  RecordHistory history_;
+  std::uint64_t seed_;
   const AnalyticsConfig& config_;
   const LogPartitions& log_;
   Simulation& simulation_;

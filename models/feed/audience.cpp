@@ -30,6 +30,44 @@ void merge_parts_of_same_batch(std::vector<AudiencePart>& parts) {
 
 }  // namespace
 
+std::optional<Key> TweetLayout::key(std::uint64_t key_index) const {
+  RecordHistory::Owner author = history_.owner_of(key_index, count_);
+  if (!history_.is_skewed() && count_ == users_.count() * config_.page)
+    author.rank = key_index / config_.page;
+  // With a page each, these are the tweets of recent_tweet_id().
+  const std::uint64_t tweet =
+      hash_integer(users_.key_of_user(author.rank).hash + key_index - author.rank * config_.page);
+  const Key record = tweet_key(author.rank, tweet, -static_cast<std::int64_t>(tweet % kBuckets));
+  if (config_.partition_by != TweetsBy::user) return record;
+  return history_.salted_record(record, scheme(), 0, author.share, key_index);
+}
+
+double TweetLayout::largest_partition() const {
+  if (config_.partition_by == TweetsBy::tweet) return 1;
+  if (config_.partition_by == TweetsBy::user) return count_ * history_.largest_share(0);
+  return count_ * (config_.retention
+                       ? std::min(seconds(config_.time_bucket) / seconds(*config_.retention), 1.0)
+                       : 1.0 / kBuckets);
+}
+
+double mean_timeline_entries(const FeedConfig& config, const SocialGraph& graph,
+                             const FanOutRule& rule, double tweets) {
+  constexpr std::uint64_t kMaxSampledReaders = 1024;
+  const std::uint64_t readers = std::min(graph.users(), kMaxSampledReaders);
+  const double edges = std::max(static_cast<double>(graph.followers_of_first(graph.users())), 1.0);
+  double entries = 0;
+  for (std::uint64_t i = 0; i < readers; ++i) {
+    const std::uint64_t reader = (2 * i + 1) * graph.users() / (2 * readers);
+    const auto pulled_edges =
+        static_cast<double>(graph.followers_of_first(rule.first_author_pushing_to_reader(reader)));
+    const double pushing_followees =
+        static_cast<double>(graph.followed(reader)) * (1 - pulled_edges / edges);
+    entries += std::min<double>(config.timeline_length,
+                                pushing_followees * tweets / static_cast<double>(graph.users()));
+  }
+  return entries / static_cast<double>(readers);
+}
+
 std::vector<AudiencePart> Audience::followers_by_partition(std::uint64_t user,
                                                            std::uint64_t followers,
                                                            std::uint64_t post) {

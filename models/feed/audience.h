@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -10,6 +11,7 @@
 #include "models/feed/social_graph.h"
 #include "models/store/records/collections.h"
 #include "models/store/records/keys.h"
+#include "models/store/records/record_history.h"
 #include "models/store/shards/shards.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/alias.h"
@@ -36,11 +38,14 @@ class UserKeys final : public Keys {
   std::uint64_t identity_;
 };
 
-/// Maps tweets to partition keys (by author, tweet id or time), and enumerates the initial tweets:
-/// one page per user.
+/// Maps tweets to partition keys (by author, tweet id or time), and enumerates the initial tweets.
 class TweetLayout final : public Keys {
  public:
-  TweetLayout(const FeedConfig& config, const UserKeys& users) : config_(config), users_(users) {}
+  TweetLayout(const FeedConfig& config, const UserKeys& users, RecordHistory history)
+      : config_(config),
+        users_(users),
+        history_(std::move(history)),
+        count_(history_.record_count(config.retention).value_or(users.count() * config.page)) {}
 
   /// The key of a user's tweet.
   Key tweet_key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
@@ -60,12 +65,13 @@ class TweetLayout final : public Keys {
   }
   KeyScheme scheme() const { return collections_.scheme(); }
 
-  double count() const override { return users_.count() * config_.page; }
-  std::optional<Key> key(std::uint64_t key_index) const override {
-    const std::uint64_t author = key_index / config_.page;
-    const std::uint64_t tweet = recent_tweet_id(author, key_index);
-    return tweet_key(author, tweet, -static_cast<std::int64_t>(tweet % kBuckets));
+  double count() const override { return count_; }
+  std::optional<Key> key(std::uint64_t key_index) const override;
+  double skewed_share() const override {
+    return config_.partition_by == TweetsBy::user ? history_.share_of_large_owners() : 0;
   }
+  /// The tweets under the largest partition key.
+  double largest_partition() const;
   std::vector<std::uint64_t> sorted_positions() const override {
     std::vector<std::uint64_t> positions;
     if (config_.partition_by != TweetsBy::time) return positions;
@@ -107,6 +113,8 @@ class TweetLayout final : public Keys {
 
   const FeedConfig& config_;
   const UserKeys& users_;
+  RecordHistory history_;
+  double count_;
   Collections collections_{};
 };
 
@@ -226,6 +234,19 @@ class FanOutRule {
   /// Users grouped by request rate, most active first. Empty unless the strategy is FanOut::rates.
   std::vector<Group> groups_{};
 };
+
+/// The mean entries of a home timeline: the stored tweets of the followees that push to it, up to
+/// FeedConfig::timeline_length.
+double mean_timeline_entries(const FeedConfig& config, const SocialGraph& graph,
+                             const FanOutRule& rule, double tweets);
+/// The mean entries of a user's lists of followers and of followees.
+inline double mean_graph_entries(const SocialGraph& graph) {
+  return 2 * static_cast<double>(graph.followers_of_first(graph.users())) /
+         static_cast<double>(graph.users());
+}
+inline Bytes size_of_mean_entries(double entries) {
+  return Bytes{std::llround(entries * FeedConfig::kEntry)};
+}
 
 using TweetPlaces SHARDSIM_ALIAS_OF(TweetLayout);
 

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -95,13 +97,13 @@ Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput
       watched_(dynamic_cast<const FeedStream&>(input.workload).watched_user()),
       rule_(config, graph_, input.workload),
       users_(graph_.users(), input.seed),
-      layout_(config_, users_),
+      layout_(config_, users_, {input.workload, store.mitigations}),
       tweets_(add_table(kTweetsTable, layout_, input.workload.mean_value_size(), layout_.scheme())),
-      timelines_(add_table(kTimelinesTable, users_,
-                           FeedConfig::timeline_entries_size(
-                               config.fan_out == FanOut::read ? 0 : FeedConfig::kTimelineLength),
-                           KeyScheme::partition_by_whole_key())),
-      follows_(add_table(kFollowsTable, users_, FeedConfig::timeline_entries_size(1),
+      timelines_(add_table(
+          kTimelinesTable, users_,
+          size_of_mean_entries(mean_timeline_entries(config, graph_, rule_, layout_.count())),
+          KeyScheme::partition_by_whole_key())),
+      follows_(add_table(kFollowsTable, users_, size_of_mean_entries(mean_graph_entries(graph_)),
                          KeyScheme::partition_by_whole_key())),
       audience_(graph_, users_, timelines_.shards(), config.most_followed),
       cache_(config.cache, cluster_) {
@@ -110,9 +112,15 @@ Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput
   cache_.register_counters(cluster_.counters());
   if (watched_)
     counts_.record_watched_user_degrees(graph_.followers(*watched_), graph_.followed(*watched_));
-  set_working_set(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
-  if (!store.replication.any_replica_serves_reads())
-    set_working_set(tweets_, 1 / static_cast<double>(store.replication.replicas));
+  // Requests read only the first page of a timeline and of an author's tweets.
+  set_working_set(timelines_, std::fmin(ratio(FeedConfig::timeline_entries_size(config.page).count,
+                                              timelines_.shards().record_size().count),
+                                        1));
+  set_working_set(follows_, 0);
+  const double readable_replicas =
+      store.replication.any_replica_serves_reads() ? 1 : 1.0 / store.replication.replicas;
+  set_working_set(
+      tweets_, readable_replicas * std::min(users_.count() * config.page / layout_.count(), 1.0));
 }
 
 void Feed::start() {

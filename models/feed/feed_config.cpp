@@ -5,7 +5,7 @@
 namespace shardsim {
 
 void FeedConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"followers", "graph", "watch", "users"});
+  settings.role(SettingRole::workload, {"followers", "graph", "watch", "users", "retention"});
   static constexpr std::array<Option, 3> kBy{
       {{"user", "by author"},
        {"tweet", "by the hash of the tweet id"},
@@ -45,6 +45,12 @@ void FeedConfig::describe(Fields& settings) {
       "TTL of each node's cache of tweets and latest user pages (8,192 entries). With a cache, "
       "any node serves these reads. 0: no cache.");
   settings.field("page", page, "Tweets per timeline page.", {1, 1'000});
+  settings.field("timeline_length", timeline_length,
+                 "Maximum entries that a home timeline stores, at 20 bytes each.", {1, 1'000'000});
+  settings.field("retention", retention,
+                 "The run begins with the tweets of this period, at the normal rate of `post`. "
+                 "Unset: one page per user, or /workload/data_size.",
+                 {Duration{1'000'000}, std::chrono::hours{24 * 36500}});
   settings.field(
       "most_followed", most_followed,
       "Lossy timelines, as at Bluesky: a user who follows more accounts than this receives a "
@@ -117,6 +123,7 @@ void FeedConfig::check(Objections& problems) const {
   if (fan_out == FanOut::read) {
     problems.without_effect("most_followed", "nothing is written to timelines (./fan_out)");
     problems.without_effect("batch", "nothing is written to timelines (./fan_out)");
+    problems.without_effect("timeline_length", "no timeline is materialized (./fan_out)");
     problems.without_effect("active", "no timeline is materialized (./fan_out)");
   }
   if (graph.on)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -59,13 +60,15 @@ struct FeedConfig {
     std::string name{};     ///< the watched user's name in the graph file; empty: use `rank`
     Duration posts_at{1'000'000'000};
   } watch{};
+  std::optional<Duration> retention{};
+  std::uint32_t timeline_length{kTimelineLength};
 
   /// The size of an entry in a home timeline: the ids of a tweet and its author, and flags.
   static constexpr std::int64_t kEntry = 20;
   static Bytes timeline_entries_size(std::uint64_t entry_count) {
     return Bytes{kEntry * static_cast<std::int64_t>(entry_count)};
   }
-  /// How many entries a home timeline keeps.
+  /// How many entries a home timeline keeps by default.
   static constexpr std::uint64_t kTimelineLength = 800;
 
   void describe(Fields& settings);

@@ -52,6 +52,21 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
             {kTimelinesTable, TableUse::fan_out},
             {kFollowsTable, TableUse::write_only}};
   }
+  std::optional<PartitionKeyExtremes> partition_key_extremes(
+      const Workload& workload) const override {
+    RecordHistory history{workload, store_.mitigations};
+    if (!history.follows_skew()) return {};
+    const SocialGraph& graph = dynamic_cast<const FeedStream&>(workload).graph();
+    const UserKeys users{graph.users(), 0};
+    const TweetLayout tweets{config_, users, std::move(history)};
+    const auto size = static_cast<double>(workload.mean_value_size().count);
+    const double entries =
+        mean_graph_entries(graph) +
+        mean_timeline_entries(config_, graph, {config_, graph, workload}, tweets.count());
+    return PartitionKeyExtremes{
+        .largest_bytes = size * tweets.largest_partition(),
+        .table_bytes = size * tweets.count() + users.count() * entries * FeedConfig::kEntry};
+  }
   std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return FeedConfig::candidate_mitigations();
   }

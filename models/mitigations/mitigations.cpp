@@ -261,6 +261,14 @@ Treatment MitigationsConfig::estimate_spreading_over_salted_keys(double key_requ
   return {};
 }
 
+Treatment MitigationsConfig::estimate_salting(std::size_t table, double key_request_share) const {
+  for (std::size_t i = 0; i < chosen_.size(); ++i) {
+    if (built_in_mitigations()[chosen_[i]] == &mitigation::salting && acts_on(i, table))
+      return factories_[i].factory->treatment(key_request_share);
+  }
+  return {};
+}
+
 std::uint32_t MitigationsConfig::copies_of_every_record(std::size_t table) const {
   double copies = 1;
   for (std::size_t i = 0; i < chosen_.size(); ++i) {

@@ -70,6 +70,8 @@ class MitigationsConfig {
   /// Like estimate_hot_key_spreading(), but only of the mitigations that spread a key over several
   /// keys.
   Treatment estimate_spreading_over_salted_keys(double key_request_share) const;
+  /// The same for the `salting` of one table, which divides a key's records.
+  Treatment estimate_salting(std::size_t table, double key_request_share) const;
   /// Whether routers answer some reads themselves, as a cache does.
   bool routers_answer_reads() const;
   bool has_mitigation_of_kind(const MitigationKind& kind) const;

@@ -4,6 +4,42 @@
 
 namespace shardsim {
 
+PastOrders::PastOrders(const Workload& customers, const OrdersConfig& config, OrderLayout layout,
+                       const RecordHistory& history, std::size_t table)
+    : customers_(customers),
+      config_(config),
+      layout_(layout),
+      history_(history),
+      table_(table),
+      count_(past_order_count(customers, config, history)) {
+  while (config.split.on && history.follows_skew() && split_customers_ < config.split.customers &&
+         history.share_of_rank(split_customers_) >= config.split.share)
+    ++split_customers_;
+}
+
+std::optional<Key> PastOrders::key(std::uint64_t key_index) const {
+  const RecordHistory::Owner owner = history_.owner_of(key_index, count_);
+  const std::optional<Key> customer = customers_.key(owner.rank);
+  if (!customer) return {};
+  // With `past_orders` each, these are the orders that requests read.
+  const Order order =
+      Order::historical_order(*customer, key_index - owner.rank * config_.past_orders);
+  if (layout_.partitioned_by() != OrdersBy::customer)
+    return layout_.key(order, static_cast<std::uint32_t>(order.id % config_.time_shards));
+  const std::uint32_t parts = owner.rank < split_customers_ ? config_.split.into : 1;
+  return history_.salted_record(layout_.key(order, static_cast<std::uint32_t>(order.id % parts)),
+                                layout_.scheme(), table_, owner.share / parts, key_index);
+}
+
+double PastOrders::largest_partition() const {
+  if (layout_.partitioned_by() == OrdersBy::order) return 1;
+  if (layout_.partitioned_by() == OrdersBy::customer)
+    return count_ * history_.largest_share(table_, split_customers_, config_.split.into);
+  const Duration kept =
+      config_.retention.value_or(Duration{static_cast<std::int64_t>(Order::kPast)});
+  return count_ * std::min(seconds(config_.time_bucket) / seconds(kept), 1.0) / config_.time_shards;
+}
+
 std::vector<std::uint64_t> PastOrders::time_partitioned_key_positions() const {
   const std::uint64_t each = 65'536 / config_.time_shards;
   std::vector<std::uint64_t> positions;

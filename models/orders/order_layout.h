@@ -6,6 +6,7 @@
 
 #include "models/orders/orders_config.h"
 #include "models/store/records/collections.h"
+#include "models/store/records/record_history.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/alias.h"
 
@@ -81,26 +82,25 @@ class OrderLayout {
   OrdersBy by_;
 };
 
+inline double past_order_count(const Workload& customers, const OrdersConfig& config,
+                               const RecordHistory& history) {
+  return history.record_count(config.retention)
+      .value_or(customers.key_count() * config.past_orders);
+}
+
 /// The initial contents of one table: the orders placed before the run.
 class PastOrders final : public Keys {
  public:
-  PastOrders(const Workload& customers, const OrdersConfig& config, OrderLayout layout)
-      : customers_(customers),
-        orders_per_customer_(config.past_orders),
-        config_(config),
-        layout_(layout) {}
+  PastOrders(const Workload& customers, const OrdersConfig& config, OrderLayout layout,
+             const RecordHistory& history, std::size_t table);
 
-  double count() const override {
-    return customers_.key_count() * static_cast<double>(orders_per_customer_);
+  double count() const override { return count_; }
+  std::optional<Key> key(std::uint64_t key_index) const override;
+  double skewed_share() const override {
+    return layout_.partitioned_by() == OrdersBy::customer ? history_.share_of_large_owners() : 0;
   }
-  std::optional<Key> key(std::uint64_t key_index) const override {
-    const std::optional<Key> customer = customers_.key(key_index / orders_per_customer_);
-    if (!customer) return {};
-    const Order order = Order::historical_order(*customer, key_index % orders_per_customer_);
-    const bool in_shards = layout_.partitioned_by() == OrdersBy::time;
-    return layout_.key(order,
-                       in_shards ? static_cast<std::uint32_t>(order.id % config_.time_shards) : 0);
-  }
+  /// The orders under the largest partition key.
+  double largest_partition() const;
   std::vector<std::uint64_t> sorted_positions() const override;
   double partition_keys() const override {
     return layout_.partitioned_by() == OrdersBy::customer ? customers_.key_count() : 0;
@@ -110,9 +110,12 @@ class PastOrders final : public Keys {
   std::vector<std::uint64_t> time_partitioned_key_positions() const;
 
   const Workload& customers_;
-  std::uint64_t orders_per_customer_;
   const OrdersConfig& config_;
   OrderLayout layout_;
+  const RecordHistory& history_;
+  std::size_t table_;
+  double count_;
+  std::uint64_t split_customers_{};  ///< the largest ones, which were split long ago
 };
 
 }  // namespace shardsim

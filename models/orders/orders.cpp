@@ -157,7 +157,8 @@ std::string Orders::name_of_partition_key(const Table& table, const Key& /*recor
 
 void Orders::add_order_table(const Workload& customers, OrdersBy by, bool is_asynchronous) {
   const OrderLayout layout{config_, by};
-  auto past = std::make_unique<PastOrders>(customers, config_, layout);
+  auto past = std::make_unique<PastOrders>(customers, config_, layout, workload_.past_orders(),
+                                           tables_.size());
   Table& table = add_table(name_of_order_table(config_, by), *past, customers.mean_value_size(),
                            layout.scheme());
   table.count_inserts_of(operation_named("place"));

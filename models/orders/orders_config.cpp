@@ -42,8 +42,8 @@ void OrdersConfig::set_cluster(const ClusterConfig& cluster) {
 }
 
 void OrdersConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"customers", "lines", "past_orders", "recent_orders",
-                                        "range_orders", "batch_orders"});
+  settings.role(SettingRole::workload, {"customers", "lines", "retention", "past_orders",
+                                        "recent_orders", "range_orders", "batch_orders"});
   static constexpr std::array<Option, 3> kIds{
       {{"random", "a random number"},
        {"time_ordered", "a timestamp, then a random number: new ids are adjacent in key order"},
@@ -93,8 +93,15 @@ void OrdersConfig::describe(Fields& settings) {
       "Line items per order, besides the header record. They travel in one message with the "
       "header, but each has its own service time. 0: an order is one record.",
       {0, 1000});
-  settings.field("past_orders", past_orders, "Orders that each customer has when the run begins.",
-                 {1, 1'000'000});
+  settings.field(
+      "past_orders", past_orders,
+      "Mean orders per customer when the run begins, without ./retention and /workload/data_size.",
+      {1, 1'000'000});
+  settings.field("retention", retention,
+                 "The run begins with the orders of this period, at the normal rate of `place`.",
+                 {Duration{1'000'000}, std::chrono::hours{24 * 36500}});
+  if (retention)
+    settings.without_effect("past_orders", "the retention gives the orders (./retention)");
   settings.field("recent_orders", recent_orders,
                  "Requests for a single order choose among this many most recent orders.",
                  {1, 10'000'000});

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,7 @@ struct OrdersConfig {
   std::uint32_t batch_orders{10'000};
   AutoCount auto_time_shards{};
   AutoCount auto_split_into{};
+  std::optional<Duration> retention{};
 
   /// The maximum number of salts (partition keys) per customer.
   static constexpr std::uint32_t kMaxSalts = 1024;

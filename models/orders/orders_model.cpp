@@ -12,16 +12,13 @@
 #include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
 #include "sim/cluster/read_guarantees.h"
-#include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
 
 namespace {
 
-class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
-                          public StatedAssumptions,
-                          public ReadGuarantees {
+class OrdersModel final : public ModelByRows<Orders, OrdersConfig>, public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
 
@@ -38,9 +35,21 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
     StoreModel::describe_store(settings, cluster);
     reject_key_layout_settings(settings, "orders", "orders");
   }
-  std::vector<std::string> derived_assumptions(std::uint64_t /*customers*/) const override {
-    return {fmt::format("{} stored orders for every customer (skew affects only the load)",
-                        config_.past_orders)};
+  std::optional<PartitionKeyExtremes> partition_key_extremes(
+      const Workload& workload) const override {
+    const RecordHistory history{workload, store_.mitigations};
+    if (!history.follows_skew()) return {};
+    const auto size = static_cast<double>(workload.mean_value_size().count);
+    PartitionKeyExtremes keys;
+    std::size_t indexes = 0;
+    for (const OrdersBy by : kOrderPartitionings) {
+      const bool is_index = by != config_.partition_by;
+      if (is_index && config_.index_kind(by) == OrderIndex::local) continue;
+      const PastOrders past{workload, config_, {config_, by}, history, is_index ? ++indexes : 0};
+      keys.largest_bytes = std::max(keys.largest_bytes, size * past.largest_partition());
+      keys.table_bytes += size * past.count();
+    }
+    return keys;
   }
   bool has_time_ordered_key() const override {
     return config_.time_shards == 1 &&
@@ -59,7 +68,8 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                          const WorkloadInput& input) const override {
-    return std::make_unique<OrdersWorkload>(std::move(base_workload), input, config_);
+    return std::make_unique<OrdersWorkload>(std::move(base_workload), input, config_,
+                                            store_.mitigations);
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

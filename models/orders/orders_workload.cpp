@@ -9,9 +9,12 @@
 namespace shardsim {
 
 OrdersWorkload::OrdersWorkload(std::unique_ptr<Workload> customers, const WorkloadInput& input,
-                               const OrdersConfig& config)
+                               const OrdersConfig& config, const MitigationsConfig& mitigations)
     : DerivedWorkload(std::move(customers), input, "customer"),
       config_(config),
+      history_(base_workload(), mitigations),
+      mean_past_orders_(std::max(
+          1.0, past_order_count(base_workload(), config, history_) / base_workload().key_count())),
       stream_(input.seed, Purpose::order) {
   placed_.reserve(config.recent_orders);
 }
@@ -70,7 +73,7 @@ void OrdersWorkload::set_customer_list_size(Request& request, [[maybe_unused]] R
 
 std::uint64_t OrdersWorkload::order_count_of(const Key& customer) const {
   const std::uint32_t* placed = placed_by_.find(customer);
-  return std::uint64_t{config_.past_orders} + (placed == nullptr ? 0 : *placed);
+  return static_cast<std::uint64_t>(mean_past_orders_) + (placed == nullptr ? 0 : *placed);
 }
 
 void OrdersWorkload::set_range_query_size(Request& request, [[maybe_unused]] RandomBits bits) {
@@ -82,12 +85,12 @@ void OrdersWorkload::set_batch_query_size(Request& request, [[maybe_unused]] Ran
 }
 
 void OrdersWorkload::cap_rows_at_existing_orders(Request& request, std::uint32_t max_rows) const {
-  const double all = key_count() * config_.past_orders + static_cast<double>(all_placed_);
+  const double all = key_count() * mean_past_orders_ + static_cast<double>(all_placed_);
   request.rows = all < max_rows ? static_cast<std::uint32_t>(all) : max_rows;
 }
 
 std::string_view OrdersWorkload::needs_every_request() const {
-  if (DerivedWorkload::mean_rows() > config_.past_orders) {
+  if (DerivedWorkload::mean_rows() > mean_past_orders_) {
     return "lists grow with each order (/orders/past_orders, /workload/scan_length)";
   }
   return DerivedWorkload::needs_every_request();

@@ -18,11 +18,13 @@ namespace shardsim {
 class OrdersWorkload final : public DerivedWorkload {
  public:
   OrdersWorkload(std::unique_ptr<Workload> customers, const WorkloadInput& input,
-                 const OrdersConfig& config);
+                 const OrdersConfig& config, const MitigationsConfig& mitigations);
 
   std::string_view needs_every_request() const override;
   std::optional<std::uint64_t> last_rank() const override;
 
+  const RecordHistory& past_orders() const { return history_; }
+  /// For lists, every customer begins with the mean number of orders.
   std::uint64_t order_count_of(const Key& customer) const;
 
   // One function per operation, which sets a request's target order or its row count.
@@ -40,6 +42,8 @@ class OrdersWorkload final : public DerivedWorkload {
   RandomBits draw_random_bits_for_request(RequestId request);
 
   OrdersConfig config_;
+  RecordHistory history_;
+  double mean_past_orders_;
   RandomStream stream_;
   RequestId next_request_{UINT64_MAX};  ///< predicted id of the next request
   RandomBits next_bits_{};              ///< random bits drawn in advance for next_request_

@@ -429,35 +429,20 @@ double partitions_after_splits(double partitions, double bytes, const RebalanceC
   return partitions * std::exp2(std::min(needed, intervals));
 }
 
-/// Rejects node memory that is smaller than one record or, without a disk, smaller than the node's
-/// data.
-void reject_insufficient_node_memory(const StoreConfig& store, const ClusterConfig& cluster,
-                                     const Workload& workload) {
-  const StorageConfig& storage = cluster.node.storage;
+void reject_memory_below_one_record(const ClusterConfig& cluster, const Workload& workload) {
   const auto record = static_cast<double>(workload.mean_value_size().count);
-  const auto memory = static_cast<double>(storage.memory.count);
-  if (memory == 0) return;
-  const double copies = std::min<double>(store.replication.replicas, cluster.nodes);
-  const double data = workload.key_count() * record * copies / cluster.nodes;
-  if (memory < record) {
-    throw UsageError(
-        "/cluster/node/memory",
-        fmt::format("{} is less than one record of {} (/workload/value_size); each node stores {}",
-                    readable_bytes(memory), readable_bytes(record), readable_bytes(data)));
-  }
-  if (!storage.has_disk && memory < data) {
-    throw UsageError("/cluster/node/memory",
-                     fmt::format("memory holds {}, but each node stores {}", readable_bytes(memory),
-                                 readable_bytes(data)),
-                     "add a disk for the rest (/cluster/node/disk), or use more /cluster/nodes");
-  }
+  const auto memory = static_cast<double>(cluster.node.storage.memory.count);
+  if (memory == 0 || memory >= record) return;
+  throw UsageError("/cluster/node/memory",
+                   fmt::format("{} is less than one record of {} (/workload/value_size)",
+                               readable_bytes(memory), readable_bytes(record)));
 }
 
 }  // namespace
 
 SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cluster,
                                const Workload& workload, Duration duration) {
-  reject_insufficient_node_memory(store, cluster, workload);
+  reject_memory_below_one_record(cluster, workload);
   // Extrapolate linearly from two small clusters, or measure directly if the cluster is itself
   // small.
   constexpr std::uint32_t kSmall = 16;

@@ -8,6 +8,7 @@
 
 #include "models/store/records/collections.h"
 #include "models/store/records/keys.h"
+#include "models/store/records/record_history.h"
 #include "models/time_series/time_series_config.h"
 #include "sim/engine/alias.h"
 
@@ -98,10 +99,13 @@ class PointLayout {
 };
 
 /// The initial contents of the table: one record per device, or per device and retained window.
+/// Under skew, a large device has several of these equal records, and a small one may have none.
 class PointsAtStart final : public Keys {
  public:
-  PointsAtStart(const Workload& devices, const TimeSeriesConfig& config, const PointLayout& layout)
+  PointsAtStart(const Workload& devices, const TimeSeriesConfig& config, const PointLayout& layout,
+                const MitigationsConfig& mitigations)
       : devices_(devices),
+        history_(devices, mitigations),
         layout_(layout),
         config_(config),
         windows_(config.is_partitioned_by_window()
@@ -110,11 +114,19 @@ class PointsAtStart final : public Keys {
 
   double count() const override { return devices_.key_count() * static_cast<double>(windows_); }
   std::optional<Key> key(std::uint64_t key_index) const override {
-    const std::optional<Key> device = devices_.key(key_index / windows_);
+    const RecordHistory::Owner owner = history_.owner_of(key_index, count());
+    const std::optional<Key> device = devices_.key(owner.rank);
     if (!device) return {};
-    return layout_.key(*device, newest_ - static_cast<std::int64_t>(key_index % windows_),
-                       key_index);
+    // The stride of a sample would miss some windows and salts of a large device.
+    const bool is_skewed = history_.is_skewed();
+    const std::uint64_t bits = is_skewed ? hash_integer(key_index) : key_index;
+    const Key record = layout_.key(*device, newest_ - static_cast<std::int64_t>(bits % windows_),
+                                   is_skewed ? bits >> 32 : bits);
+    if (layout_.is_partitioned_by_window_only()) return record;
+    return history_.salted_record(record, layout_.scheme(), 0, owner.share / config_.salts,
+                                  key_index);
   }
+  double skewed_share() const override { return history_.share_of_large_owners(); }
   // If keys start with the time, all windows are adjacent in the middle of the key order.
   std::vector<std::uint64_t> sorted_positions() const override {
     if (!layout_.is_partitioned_by_window_only() || config_.is_salt_the_leading_key_part())
@@ -153,15 +165,38 @@ class PointsAtStart final : public Keys {
     return layout_.is_partitioned_by_window_only() ? 0 : count();
   }
   /// The mean size of a record on disk.
-  static Bytes record_size(const TimeSeriesConfig& config, Bytes write) {
-    return config.stored_size_per_device(write, config.is_partitioned_by_window()
-                                                    ? std::min(config.window, config.retention)
-                                                    : config.retention);
+  Bytes record_size() const {
+    if (const std::optional<double> bytes = bytes_of_history())
+      return Bytes{std::max<std::int64_t>(std::llround(*bytes / count()), 1)};
+    return config_.stored_size_per_device(devices_.mean_value_size(),
+                                          config_.is_partitioned_by_window()
+                                              ? std::min(config_.window, config_.retention)
+                                              : config_.retention);
+  }
+  double table_bytes() const {
+    const Bytes per_device =
+        config_.stored_size_per_device(devices_.mean_value_size(), config_.retention);
+    return bytes_of_history().value_or(devices_.key_count() *
+                                       static_cast<double>(per_device.count));
+  }
+  double largest_partition_bytes() const {
+    const double share =
+        layout_.is_partitioned_by_window_only()
+            ? std::max(1.0 / config_.salts, history_.is_skewed() ? history_.share_of_rank(0) : 0)
+            : history_.largest_share(0, UINT64_MAX, config_.salts);
+    return share * devices_.key_count() * static_cast<double>(record_size().count);
   }
 
   SHARDSIM_ALIAS(std::vector<Key> open_window(), open_next_time_window())
 
  private:
+  /// Nullopt if each device has written once per `interval`, whatever the workload's rate.
+  std::optional<double> bytes_of_history() const {
+    const std::optional<double> writes = history_.record_count(config_.retention);
+    if (!writes || !(history_.has_stated_size() || history_.follows_skew())) return {};
+    const double bytes = *writes * static_cast<double>(devices_.mean_value_size().count);
+    return history_.has_stated_size() ? bytes : bytes * config_.write_devices / config_.compression;
+  }
   std::vector<Key> routing_keys_of_window(std::int64_t window) const {
     std::vector<Key> records;
     for (std::uint32_t s = 0; s < config_.salts; ++s) {
@@ -171,6 +206,7 @@ class PointsAtStart final : public Keys {
   }
 
   const Workload& devices_;
+  RecordHistory history_;
   const PointLayout& layout_;
   const TimeSeriesConfig& config_;
   std::uint64_t windows_;

@@ -12,14 +12,12 @@
 #include "models/store/operation_rows.h"
 #include "models/time_series/time_series_service.h"
 #include "sim/cluster/read_guarantees.h"
-#include "sim/cluster/stated_assumptions.h"
 
 namespace shardsim {
 
 namespace {
 
 class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
-                              public StatedAssumptions,
                               public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
@@ -31,9 +29,6 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.auto_salts.set(4 * cluster.nodes);
     settings.add(config_);
-  }
-  std::vector<std::string> derived_assumptions(std::uint64_t /*devices*/) const override {
-    return {"chatty devices store no more than others"};
   }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     store_.rebalance.stays_by_default =
@@ -95,18 +90,13 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
     return config_.partition_by == PointsBy::window && (!config_.fixed_salts || config_.salts == 1);
   }
   std::vector<DeclaredTable> declared_tables() const override { return {{kPointsTable}}; }
-  /// Sizes only: all devices are assumed to store the same.
+  /// Sizes only.
   std::optional<PartitionKeyExtremes> partition_key_extremes(
       const Workload& workload) const override {
-    const Bytes write = workload.mean_value_size();
-    const double devices = workload.key_count();
-    const double devices_per_key = config_.partition_by == PointsBy::window ? devices : 1;
-    const auto per_device = static_cast<double>(PointsAtStart::record_size(config_, write).count);
-    return PartitionKeyExtremes{
-        .largest_bytes = devices_per_key * per_device / config_.salts,
-        .table_bytes =
-            devices *
-            static_cast<double>(config_.stored_size_per_device(write, config_.retention).count)};
+    const PointLayout layout{config_};
+    const PointsAtStart points{workload, config_, layout, store_.mitigations};
+    return PartitionKeyExtremes{.largest_bytes = points.largest_partition_bytes(),
+                                .table_bytes = points.table_bytes()};
   }
 };
 

@@ -119,6 +119,7 @@ void NodeConfig::apply_database_preset(std::size_t preset_index) {
   database = preset_index;
   service = ServiceConfig{database_presets()[database].service};
   const StorageConfig usual;
+  storage.is_in_memory = database_presets()[database].behavior.is_in_memory;
   const LogCosts* const log = write_ahead_log_timings_of(database_presets()[database]);
   storage.flush = log != nullptr ? constant_durations(log->flush.mean) : usual.flush;
   storage.stall = log != nullptr ? log->stall.mean : usual.stall;
@@ -134,6 +135,7 @@ void NodeClassConfig::describe(Fields& f) {
   f.field("queue", queue, "As in /cluster/node.", {0, 100'000'000});
   f.field("weight", weight, "As in /cluster/node.", {0, 1e6, true});
   f.field("speed", speed, "Relative CPU speed: service times are divided by it.", {0, 1e6, true});
+  f.field("disk", disk, "Size of the disk; 0: as in /cluster/node/disk/size.");
 }
 
 void LinkConfig::describe(Fields& f) {

@@ -101,6 +101,7 @@ struct NodeClassConfig {
   std::optional<std::uint32_t> queue;
   std::optional<double> weight;
   std::optional<double> speed;
+  Bytes disk{};  ///< its size; 0: that of the other nodes
   void describe(Fields& f);
 };
 

@@ -8,13 +8,15 @@
 
 namespace shardsim {
 
-/// A limit of `/store/limits` that a design is checked against.
+/// A limit of `/store/limits`, or of a machine, that a design is checked against.
 enum class Limit : std::uint8_t {
   partition_size,
   recommended_partition_size,
   recommended_node_size,
   key_reads,
   key_writes,
+  disk_size,
+  memory_size,
 };
 
 /// A design is disqualified if it exceeds a guideline by more than this factor.
@@ -24,15 +26,16 @@ struct LimitKind {
   std::string_view name;     ///< key under /store/limits and under /metrics/limits
   std::string_view subject;  ///< what is limited, for messages
   bool is_guideline{};
-  bool is_rate{};      ///< the unit is operations per second; otherwise bytes
-  bool is_per_node{};  ///< more nodes relieve it
+  bool is_rate{};            ///< the unit is operations per second; otherwise bytes
+  bool is_per_node{};        ///< more nodes relieve it
+  std::string_view space{};  ///< "disk" or "memory", if it limits a machine's data
 
   /// The multiple of the limit above which a design is disqualified.
   constexpr double tolerance() const { return is_guideline ? kGuidelineTolerance : 1; }
 };
 
 /// In the order of Limit.
-inline constexpr std::array<LimitKind, 5> kLimitKinds{{
+inline constexpr std::array<LimitKind, 7> kLimitKinds{{
     {.name = "partition_size", .subject = "largest partition"},
     {.name = "recommended_partition_size", .subject = "largest partition", .is_guideline = true},
     {.name = "recommended_node_size",
@@ -41,6 +44,14 @@ inline constexpr std::array<LimitKind, 5> kLimitKinds{{
      .is_per_node = true},
     {.name = "key_reads", .subject = "reads of the hottest partition key", .is_rate = true},
     {.name = "key_writes", .subject = "writes of the hottest partition key", .is_rate = true},
+    {.name = "disk_size",
+     .subject = "data on the fullest disk",
+     .is_per_node = true,
+     .space = "disk"},
+    {.name = "memory_size",
+     .subject = "data in the fullest node's memory",
+     .is_per_node = true,
+     .space = "memory"},
 }};
 
 /// A design's expected value for one limit.

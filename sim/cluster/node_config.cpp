@@ -97,12 +97,24 @@ void StorageConfig::describe(Fields& f) {
         }
       });
   f.field("memory", memory,
-          "Size of the LRU record cache; evicted records are read from disk. 0: all records fit.");
-  f.optional_object("disk", has_disk, "The disk that serves cache misses.", [this](Fields& disk) {
-    disk.field("read", read, "Latency of one disk read: a record, or 128 KiB of a scan.");
-    disk.field("places", places, "Queue depth: concurrent disk reads; further reads wait.",
-               {1, 65536});
-  });
+          "Size of the LRU record cache; evicted records are read from disk. With Redis or "
+          "memcached, the limit on a node's data. 0: all records fit.");
+  bool has_size = false;
+  f.optional_object(
+      "disk", has_disk,
+      "The disk, which serves cache misses. A single size, such as \"4TB\", sets its size.",
+      [&](Fields& disk) {
+        disk.field("size", disk_size,
+                   "Space for the node's data; a design that needs more fails. Compaction and "
+                   "snapshots need further space. 0: unlimited.");
+        has_size = disk_size.count > 0 || disk.sets("size");
+        disk.field("read", read, "Latency of one disk read: a record, or 128 KiB of a scan.");
+        disk.field("places", places, "Queue depth: concurrent disk reads; further reads wait.",
+                   {1, 65536});
+        if (memory.count > 0) return;
+        for (const char* name : {"read", "places"})
+          disk.without_effect(name, "all records are in memory (/cluster/node/memory)");
+      });
   f.optional_object(
       "compaction", compacts, "Background compaction, which competes with requests for cores.",
       [this](Fields& merges) {
@@ -118,7 +130,7 @@ void StorageConfig::describe(Fields& f) {
                                      kNodeIntervalRange);
                       snapshot.field("work", snapshot_work, "CPU time of one snapshot.");
                     });
-  if (has_disk && memory.count == 0) {
+  if (has_disk && memory.count == 0 && !has_size) {
     f.objection("disk",
                 "all records are in memory, so the disk would never be read; set the cache size "
                 "(./memory, such as \"64GiB\")");

@@ -52,8 +52,8 @@ struct StorageConfig {
   Duration stall{};  ///< length of an occasional log stall
   Duration stall_every{1'000'000'000};
 
-  Bytes memory{};  ///< cache size; 0: all records fit
-  bool has_disk{};
+  Bytes memory{};   ///< cache size; 0: all records fit
+  bool has_disk{};  ///< whether the config describes it
   Durations read;
   /// Queue depth of the disk.
   std::uint32_t places{32};
@@ -66,8 +66,17 @@ struct StorageConfig {
   Duration snapshot_every{300'000'000'000};
   Duration snapshot_work{600'000'000};
 
+  Bytes disk_size{};    ///< 0: unlimited
+  bool is_in_memory{};  ///< no setting: the database keeps all data in memory
+
   StorageConfig();
-  bool is_enabled() const { return has_log || has_disk || compacts || takes_snapshots; }
+  /// A disk without a size serves only cache misses, so it gives an in-memory database a second
+  /// tier.
+  bool is_limited_by_memory() const {
+    return memory.count > 0 && is_in_memory && !(has_disk && disk_size.count == 0);
+  }
+  bool reads_from_disk() const { return memory.count > 0 && !is_limited_by_memory(); }
+  bool is_enabled() const { return has_log || reads_from_disk() || compacts || takes_snapshots; }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
 

@@ -29,7 +29,7 @@ std::uint32_t disk_reads_for_byte_range(Bytes end_offset, Bytes start_offset = {
 
 void StorageShared::set_dataset(const Popularity& popularity, double records,
                                 std::function<Data()> count_data) {
-  if (!config.has_disk) return;
+  if (!config.reads_from_disk()) return;
   ages = std::make_unique<AccessAgeDistribution>(popularity, records);
   count = std::move(count_data);
 }
@@ -77,7 +77,7 @@ Duration NodeStorage::scaled_by_slowdown(Duration nominal_duration) const {
 // Declaring a job's storage needs.
 
 bool NodeStorage::access_page_cache(std::uint64_t record, Bytes size) {
-  if (!config_.has_disk || shared_.ages == nullptr) return true;
+  if (!config_.reads_from_disk() || shared_.ages == nullptr) return true;
   if (shared_.outdated) shared_.recompute_stored_bytes_per_node();
   if (!memory_) memory_.emplace(*shared_.ages, config_.memory);
   if (counted_ != shared_.counted) {
@@ -111,7 +111,7 @@ void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
 }
 
 void NodeStorage::add_sequential_io(Node::Job& job, Bytes size, bool modifies_data) {
-  if (config_.has_disk && memory_ && !memory_->is_fully_cached())
+  if (config_.reads_from_disk() && memory_ && !memory_->is_fully_cached())
     job.set_disk_reads(disk_reads_for_byte_range(size));
   if (modifies_data) mark_dirty_for_snapshot();
 }
@@ -213,7 +213,7 @@ Task<bool> NodeStorage::run_background_work(Duration cpu_time, Duration* cpu_tim
   while (cpu_time > Duration{0}) {
     const Duration slice = std::min(cpu_time, kSlice);
     Node::Job job = node_.serve_ignoring_queue_limit(slice);
-    if (config_.has_disk) job.set_disk_reads(1);
+    if (config_.reads_from_disk()) job.set_disk_reads(1);
     if (const bool served = co_await job; !served) co_return false;
     *cpu_time_counter += job.service_time();
     cpu_time -= slice;

@@ -34,4 +34,11 @@ double DerivedWorkload::mean_rows() const {
   return scans > 0 ? rows / scans : 1;
 }
 
+WorkloadHistory Workload::history() const {
+  WorkloadHistory history{.per_s = operation_shares()};
+  for (double& per_s : history.per_s)
+    per_s *= closed_loop_clients() > 0 ? 0 : mean_rate().per_second;
+  return history;
+}
+
 }  // namespace shardsim

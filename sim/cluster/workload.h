@@ -54,6 +54,15 @@ struct Popularity {
   SHARDSIM_ALIAS(double top(double n) const, request_share_of_top_keys(n))
 };
 
+/// The lasting load that has accumulated the stored records: without a challenge's changes, flash
+/// crowds and drift.
+struct WorkloadHistory {
+  std::vector<double> per_s{};  ///< by operation; 0 in a closed loop
+  Bytes size{};                 ///< of the base records without their replicas; 0 unless stated
+  bool follows_skew{};
+  Popularity popularity{};  ///< without groups unless `follows_skew`
+};
+
 /// A period of a run with a constant request rate.
 struct RatePeriod {
   Time from{};
@@ -160,6 +169,7 @@ class Workload {
   /// The expected share of each operation, in the order of the system's operations; they add up to
   /// 1.
   virtual std::vector<double> operation_shares() const = 0;
+  virtual WorkloadHistory history() const;
   /// The mean number of records that a scan asks for.
   virtual double mean_rows() const { return 1; }
   /// The i-th key of a multi-key request, for i >= 1; key 0 is `request.key`. Depends only on the
@@ -236,6 +246,7 @@ class DerivedWorkload : public Workload {
   double update_share() const override { return base_->update_share(); }
   Rate mean_rate() const override { return base_->mean_rate(); }
   std::vector<double> operation_shares() const override { return base_->operation_shares(); }
+  WorkloadHistory history() const override { return base_->history(); }
   double mean_rows() const override;
   std::optional<Duration> length() const override { return base_->length(); }
   std::pair<std::string, double> pace() const override { return base_->pace(); }

@@ -37,6 +37,8 @@ Parsed<double> parse_bound_in_unit(const JsonValue& value, std::string_view unit
     return {.wrong = {.what = fmt::format("\"{}\" is not a share such as 0.1%", bound)}};
   } else {
     read = unit == "bytes" ? parse_byte_count(value) : parse_real(value);
+    // Released configs bound stored bytes by a plain count, such as "4T".
+    if (!read.value) read.value = parse_real(value).value;
   }
   if (read.value) return read;
   return {.wrong = {.what = fmt::format("{}; the metric's unit is {}", read.wrong.text(), unit)}};

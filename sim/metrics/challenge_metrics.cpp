@@ -4,11 +4,26 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 namespace shardsim {
 
 namespace {
+
+struct FullestSpace {
+  std::string_view name{};
+  double utilization{kUnknown};
+};
+
+FullestSpace fullest_space_of(const ChallengeMetrics& run) {
+  FullestSpace fullest;
+  for (const LimitUse& use : run.seen.limits) {
+    if (!use.kind().space.empty() && !(fullest.utilization >= use.usage()))
+      fullest = {use.kind().space, use.usage()};
+  }
+  return fullest;
+}
 
 void describe_challenge_verdict(const ChallengeVerdict& verdict, MetricSink& sink) {
   sink.integer("holds", verdict.holds() ? 1 : 0,
@@ -71,6 +86,15 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.number("ideal_over_all", run.seen.ideal_moved,
               "Share of the cluster that joins or leaves; null if no node does.");
   sink.called("the ideal share of the data to move", "ideal to move");
+  sink.number("fullest_node_bytes", run.fullest_node_bytes,
+              "The most data on any node, now or after a running migration.");
+  sink.called("the data on the fullest node", "fullest node");
+  sink.number("space_utilization", fullest_space_of(run).utilization,
+              "The highest share of a node's disk, or of an in-memory database's memory, that its "
+              "data takes; null if the space is unlimited.");
+  sink.called("the share of the fullest node's space in use", "space used");
+  sink.in_percent();
+  sink.text("space", fullest_space_of(run).name, "That space: disk or memory.");
 }
 
 std::vector<MeasuredBound> stored_challenge_bounds(const nlohmann::ordered_json& challenge) {
@@ -109,7 +133,9 @@ bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double fro
 
 ChallengeVerdict judge_challenge(const ChallengeMetrics& run) {
   const std::vector<FailedCheck> failed = failed_checks(run.seen);
-  if (failed.empty()) return {.cell = fmt::format("{:.0f}%", 100 * run.peak_utilization)};
+  if (failed.empty())
+    return {.cell = fmt::format("{:.0f}%", 100 * std::fmax(run.peak_utilization,
+                                                           fullest_space_of(run).utilization))};
   std::vector<std::string> reasons;
   for (const FailedCheck& one : failed) reasons.push_back(one.reason);
   return {failed[0].check, failed[0].brief, fmt::format("{}", fmt::join(reasons, ", and "))};
@@ -164,7 +190,9 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
                           .peak_resource = text("peak_resource"),
                           .bounds = stored_challenge_bounds(*stored),
                           .is_streaming = streams_for_nodes_between(
-                              metrics, number("window_start_s"), number("window_end_s"))};
+                              metrics, number("window_start_s"), number("window_end_s")),
+                          .space_utilization = number("space_utilization"),
+                          .space = text("space")};
 }
 
 }  // namespace shardsim

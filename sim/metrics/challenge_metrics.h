@@ -21,6 +21,7 @@ namespace shardsim {
 inline constexpr const char* kChallengeHolds = "/metrics/challenge/holds";  ///< 1 or 0
 inline constexpr const char* kChallengeErrorsBefore = "/metrics/challenge/error_before_fraction";
 inline constexpr const char* kChallengePeak = "/metrics/challenge/peak_utilization";
+inline constexpr const char* kFullestNodeBytes = "/metrics/challenge/fullest_node_bytes";
 
 /// The window's requests of one batch operation, which the run follows beyond the window.
 struct BatchWork {
@@ -45,6 +46,7 @@ struct ChallengeMetrics {
   std::string peak_resource{};  ///< ResourceDescription::name
   Observations seen{};
   std::vector<BatchWork> batches{};
+  double fullest_node_bytes{kUnknown};
 };
 
 struct ChallengeVerdict {
@@ -72,6 +74,8 @@ struct ChallengeOutcome {
   std::string peak_resource{};          ///< ResourceDescription::name
   std::vector<MeasuredBound> bounds{};  ///< those with a value; results store no label or dimension
   bool is_streaming{};                  ///< a join, leave or rebuild moves data in the window
+  double space_utilization{};
+  std::string space{};  ///< LimitKind::space; empty if it is unlimited
 };
 
 /// Reads a result's `metrics`; nullopt if the run had no challenge.

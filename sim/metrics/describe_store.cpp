@@ -4,6 +4,7 @@
 
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/metrics/move_times.h"
 
 namespace shardsim {
 
@@ -406,6 +407,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
                     "A node that is unreachable at the end of the run, and without which the "
                     "operation cannot finish; otherwise null.");
       });
+  describe_move_times(done, recorder.run_end_time(), sink);
   const std::vector<std::string>& queued = input.system.queued_rebalances;
   sink.object_if(!queued.empty(), "queued",
                  "Membership changes whose migration has not started at the end of the run; "

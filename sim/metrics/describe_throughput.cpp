@@ -206,13 +206,17 @@ void describe_limits(const MetricsInput& input, MetricSink& sink) {
     const LimitUse use = applies ? *found : LimitUse{};
     const std::string name{kind.name};
     const std::string unit = kind.is_rate ? "operations per second" : "bytes";
-    sink.object_if(applies, name, "Present only if /store/limits/" + name + " applies.", [&] {
-      sink.members_called(name);
-      sink.number("value", use.value,
-                  "Expected " + std::string{kind.subject} + ", in " + unit + ".");
-      sink.called("the expected " + std::string{kind.subject});
-      sink.number("limit", use.limit, "The limit, in " + unit + ".");
-    });
+    sink.object_if(applies, name,
+                   kind.space.empty() ? "Present only if /store/limits/" + name + " applies."
+                                      : "Present only if /cluster/node/" + std::string{kind.space} +
+                                            " limits the data.",
+                   [&] {
+                     sink.members_called(name);
+                     sink.number("value", use.value,
+                                 "Expected " + std::string{kind.subject} + ", in " + unit + ".");
+                     sink.called("the expected " + std::string{kind.subject});
+                     sink.number("limit", use.limit, "The limit, in " + unit + ".");
+                   });
   }
 }
 

@@ -1,7 +1,6 @@
 #include "sim/metrics/design_checks.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -27,7 +26,8 @@ std::string two_digit_percent(double share) {
 std::string bounded_value_text(double value, Dimension dimension) {
   if (dimension == Dimension::share) return readable_percent(value);
   if (dimension == Dimension::microseconds) return readable_us(value);
-  if (dimension == Dimension::seconds) return readable_us(1e6 * value);
+  if (dimension == Dimension::seconds)
+    return value >= 60 && std::isfinite(value) ? readable_seconds(value) : readable_us(1e6 * value);
   if (dimension == Dimension::bytes) return readable_bytes(value);
   if (dimension == Dimension::ops_per_s || dimension == Dimension::per_s)
     return readable_count(value) + "/s";
@@ -109,8 +109,9 @@ FailedChecks check_data_moved(const Observations& seen) {
 
 FailedCheck describe_missed_bound(const MeasuredBound& bound) {
   // A cell has no room for a whole path.
-  const std::string name =
-      bound.is_lag ? "lag" : bound.label.substr(bound.label.find_last_of("./") + 1);
+  const std::string name = !bound.brief_label.empty()
+                               ? bound.brief_label
+                               : bound.label.substr(bound.label.find_last_of("./") + 1);
   if (std::isnan(bound.value))
     return {.brief = "no " + name, .reason = bound.label + " is not measured"};
   const std::string value = bounded_value_text(bound.value, bound.dimension);
@@ -134,12 +135,20 @@ FailedChecks check_has_requests(const Observations& seen) {
 }
 
 FailedChecks check_limits(const Observations& seen) {
-  std::vector<std::string> broken;
+  FailedChecks failed;
   for (const LimitUse& use : seen.limits) {
-    if (use.disqualifies()) broken.push_back(broken_limit_text(use));
+    if (!use.disqualifies()) continue;
+    if (const std::string_view space = use.kind().space; space.empty()) {
+      failed.push_back({.brief = "over limit",
+                        .reason = fmt::format("it breaks a limit ({})", broken_limit_text(use))});
+    } else {
+      failed.push_back(
+          {.brief = fmt::format("{} full", space),
+           .reason = fmt::format("a node stores {}, {:.0f}% of its {}", readable_bytes(use.value),
+                                 std::ceil(100 * use.usage()), space)});
+    }
   }
-  return failure_if(!broken.empty(), "over limit",
-                    fmt::format("it breaks a limit ({})", fmt::join(broken, ", ")));
+  return failed;
 }
 
 FailedChecks check_refused_calls(const Observations& seen) {

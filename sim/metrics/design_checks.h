@@ -32,8 +32,9 @@ struct MeasuredBound {
   bool is_upper{};
   double limit{};
   double value{kUnknown};
-  bool is_lag{};       ///< of background work, which a design may not have
-  bool is_estimate{};  ///< see estimate_marker_of()
+  std::string brief_label{};   ///< for a cell; empty for the end of `label`
+  bool is_of_optional_work{};  ///< a lag or a move, which a run need not have
+  bool is_estimate{};          ///< see estimate_marker_of()
 
   /// The value relative to the limit; 1 if they are equal, also at 0.
   double usage() const { return value == limit ? 1 : is_upper ? value / limit : limit / value; }

@@ -31,6 +31,12 @@ constexpr auto kUnitSuffixes = std::to_array<UnitSuffix>({
     {"_s", Dimension::seconds, "s"},
     {"_hours", Dimension::number, "hours"},
     {"bytes", Dimension::bytes, "bytes"},
+    {"/hotspot/storage/mean", Dimension::bytes, "bytes"},
+    {"/hotspot/storage/max", Dimension::bytes, "bytes"},
+    {"/hotspot/storage/loads", Dimension::bytes, "bytes"},
+    {"/hotspot/storage/hottest/<index>/load", Dimension::bytes, "bytes"},
+    {"_size/value", Dimension::bytes, "bytes"},
+    {"_size/limit", Dimension::bytes, "bytes"},
 });
 
 const UnitSuffix* find_unit_suffix(std::string_view pointer) {

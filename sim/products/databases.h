@@ -46,6 +46,7 @@ struct ProductBehavior {
   std::string_view source{};         ///< the behavior in words, with its source
   bool has_leaders{};                ///< whether the product sends each write to one primary
   bool joins_move_nothing{};         ///< whether /store/rebalance/on_join defaults to "stay"
+  bool is_in_memory{};               ///< whether /cluster/node/memory limits the data
 };
 
 /// A database's write-ahead log timings: the defaults of `cluster.node.log` if that is enabled.

@@ -24,6 +24,7 @@ constinit const Database memcached_preset{.name = "memcached",
                                                       .scan_row = {960ns, "Same as a get."},
                                                       .read_kib = {0us, kWithRecord},
                                                       .write_kib = {0us, kWithRecord},
-                                                      .stream = {960ns, kMoved}}};
+                                                      .stream = {960ns, kMoved}},
+                                          .behavior = {.is_in_memory = true}};
 
 }  // namespace shardsim::product_facts

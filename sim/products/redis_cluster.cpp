@@ -81,7 +81,8 @@ constinit const Database redis_preset{
         .election_timeout = Range<Duration>{500ms, 1s},
         .source = "One single-threaded process per core. A replica starts its election 0.5 to 1 s "
                   "after cluster-node-timeout, 15 s by default (Redis cluster specification).",
-        .has_leaders = true}};
+        .has_leaders = true,
+        .is_in_memory = true}};
 
 constinit const DatabaseProduct redis_cluster_product{
     .name = "redis_cluster",

@@ -10,6 +10,7 @@
 #include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
 #include "sim/metrics/headline_metrics.h"
+#include "sim/metrics/move_times.h"
 #include "sim/scenario/scenario.h"
 
 namespace shardsim {
@@ -50,13 +51,17 @@ Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenar
       parse_bound_in_unit(JsonValue::of_string(std::string{parts->bound}), name->unit);
   if (!limit.value) return error(limit.wrong.text());
   const bool is_lag = name->background == Background::lag;
-  return {.value =
-              MeasuredBound{.label = is_lag ? "the " + name->heading : std::string{parts->metric},
-                            .metric = metric,
-                            .dimension = dimension_of(*name),
-                            .is_upper = parts->sign == '<',
-                            .limit = *limit.value,
-                            .is_lag = is_lag}};
+  const bool is_move = std::ranges::count(kTimedMoves, metric, &TimedMove::time) > 0;
+  return {.value = MeasuredBound{
+              .label = is_lag || is_move ? "the " + name->heading : std::string{parts->metric},
+              .metric = metric,
+              .dimension = dimension_of(*name),
+              .is_upper = parts->sign == '<',
+              .limit = *limit.value,
+              .brief_label = is_lag    ? "lag"
+                             : is_move ? "takes"
+                                       : "",
+              .is_of_optional_work = is_lag || is_move}};
 }
 
 }  // namespace
@@ -85,7 +90,7 @@ void measure_challenge_bounds(std::vector<MeasuredBound>& bounds, const Numbers&
   std::erase_if(bounds, [&](const MeasuredBound& bound) {
     const std::string_view operation = operation_of_bounded_metric(bound.metric);
     return value_of(fmt::format("/metrics/ops/{}/offered", operation)) == 0 ||
-           (bound.is_lag && std::isnan(value_of(bound.metric)));
+           (bound.is_of_optional_work && std::isnan(value_of(bound.metric)));
   });
   for (MeasuredBound& bound : bounds) {
     bound.value = value_of(bound.metric);

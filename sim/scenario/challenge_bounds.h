@@ -14,8 +14,7 @@ class Scenario;
 std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
                                                  std::vector<Problem>& errors);
 
-/// Gives each bound its value, and drops those on operations that had no requests, and on the lag
-/// of background work that the design does not have.
+/// Gives each bound its value, and drops those on operations, lags and moves that the run lacks.
 void measure_challenge_bounds(std::vector<MeasuredBound>& bounds, const Numbers& metrics);
 
 }  // namespace shardsim

@@ -17,6 +17,7 @@
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/open_times.h"
 #include "sim/scenario/challenge_bounds.h"
+#include "sim/scenario/stored_space.h"
 
 namespace shardsim {
 
@@ -121,6 +122,7 @@ void ChallengeWatch::observe(RunProgress progress) {
 void ChallengeWatch::close_window(const System& system, const SystemReport& report,
                                   std::string_view metrics) {
   run_.window_end = now_;
+  run_.fullest_node_bytes = fullest_node_bytes(report);
   std::vector<std::string> bounded;
   for (const MeasuredBound& bound : run_.seen.bounds) bounded.push_back(bound.metric);
   numbers_ = parse_numeric_metrics(metrics, bounded);

@@ -16,6 +16,7 @@
 #include "sim/scenario/load_checks.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/shared_pilot.h"
+#include "sim/scenario/stored_space.h"
 
 namespace shardsim {
 
@@ -231,6 +232,10 @@ void add_system_warnings(const PlausibilityInput& input, std::vector<Problem>& p
                           });
   for (Problem& w : input.e.system_model().warnings(input.workload, input.e.duration, data_moves)) {
     problems.push_back(std::move(w));
+  }
+  // Each challenge starts with the same data.
+  if (input.e.challenge.name == ChallengeConfig{}.name) {
+    for (Problem& w : space_warnings(input.e)) problems.push_back(std::move(w));
   }
   if (input.pilot.demand && input.workload.closed_loop_clients() == 0) {
     input.e.system_part<RunEstimates>().correct_read_unit_warning(

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <functional>
+#include <iterator>
 #include <new>
 #include <utility>
 
@@ -33,6 +34,7 @@
 #include "sim/scenario/run_observer.h"
 #include "sim/scenario/sampler.h"
 #include "sim/scenario/stopping_rule.h"
+#include "sim/scenario/stored_space.h"
 #include "sim/scenario/study_tables.h"
 
 namespace shardsim {
@@ -319,7 +321,9 @@ class ScenarioRun {
     input.has_rate = workload_->closed_loop_clients() == 0;
     input.clients = clients_.counters().since(clients_before_);
     input.system.wants_storage =
-        options_.stored || (challenge_ && challenge_->has_bound_on(&is_storage_imbalance_metric));
+        options_.stored || has_limited_space(scenario_.cluster) ||
+        (challenge_ && challenge_->has_bound_on(&is_storage_imbalance_metric));
+    input.system.wants_planned_storage = challenge_ || has_limited_space(scenario_.cluster);
     system_->report(input.system);
     // A multi-key request contacts each node once, however many of its keys the node owns, so key
     // popularity does not predict node load.
@@ -346,6 +350,8 @@ class ScenarioRun {
     input.limits = scenario_.system_part<RunEstimates>().limit_usage(*workload_);
     correct_key_rates(input.limits, input.system.hottest_key_reads, input.system.hottest_key_writes,
                       seconds(recorder_.measurement_duration()));
+    std::ranges::copy(space_usage(scenario_.cluster, input.system),
+                      std::back_inserter(input.limits));
     input.seed = scenario_.seed;
     input.chance =
         options_.chance || (challenge_ && challenge_->has_bound_on(&is_random_baseline_metric));

@@ -80,7 +80,7 @@ inline bool is_random_baseline_metric(std::string_view metric) {
 
 /// Whether a run computes this metric only if RunOptions::stored is set.
 inline bool is_storage_imbalance_metric(std::string_view metric) {
-  return metric.starts_with("/metrics/hotspot/storage");
+  return metric.starts_with("/metrics/hotspot/storage") || metric.ends_with("/fullest_node_bytes");
 }
 
 /// The metrics and cost of a finished run.

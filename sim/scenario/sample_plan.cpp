@@ -322,9 +322,9 @@ SampleRules sample_rules(const Scenario& scenario, const Workload& workload) {
     if (needs_all && rules.needs_all.empty()) rules.needs_all = why;
   };
   also(true, workload.needs_every_request());
-  also(scenario.cluster.node.storage.has_disk && faults,
+  also(scenario.cluster.node.storage.reads_from_disk() && faults,
        "a crashed node restarts with a cold cache, which warms up slowly (/cluster/node/memory)");
-  also(scenario.cluster.node.storage.has_disk && workload.popularity().groups.empty(),
+  also(scenario.cluster.node.storage.reads_from_disk() && workload.popularity().groups.empty(),
        "the cache contents follow changing key popularity (/cluster/node/memory)");
   also(scenario.clients.hedge.on && scenario.clients.hedge.cancel,
        "hedged requests cancel each other (/clients/hedge)");

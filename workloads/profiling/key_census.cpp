@@ -17,7 +17,7 @@ namespace shardsim::workloads {
 
 namespace {
 
-constexpr double kMaxKeys = KeysConfig::kMaxKeys;
+constexpr double kMaxKeys = 1e10;
 constexpr int kMaxExactCount = 64;  ///< counts up to this are summed exactly
 
 /// log(n!), also for non-integer n.

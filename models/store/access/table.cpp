@@ -217,6 +217,12 @@ void Table::report(SystemReport& report) const {
       report.wants_storage ? shards_.storage_bytes() : std::vector<double>{};
   report.storage_bytes.resize(stored.size());
   for (std::size_t i = 0; i < stored.size(); ++i) report.storage_bytes[i] += stored[i];
+  if (report.wants_storage && report.wants_planned_storage) {
+    const std::vector<double> planned =
+        shards_.rebalancer().is_migrating() ? shards_.planned_storage_bytes() : stored;
+    report.planned_storage_bytes.resize(planned.size());
+    for (std::size_t i = 0; i < planned.size(); ++i) report.planned_storage_bytes[i] += planned[i];
+  }
   std::ranges::copy(request_counts_by_partition(), std::back_inserter(report.partition_requests));
   if (shards_.migrations_->is_first_table(shards_)) shards_.migrations_->report(report);
   report.thrash = std::max(report.thrash, shards_.balancer().undone_move_fraction());

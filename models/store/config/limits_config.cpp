@@ -25,6 +25,9 @@ const char* remedy_for_exceeded_limit(Limit which) {
       return "cache the key, or use a finer partition key";
     case Limit::key_writes:
       break;
+    case Limit::disk_size:
+    case Limit::memory_size:
+      return 0;  // limits of a machine; see stored_space.h
   }
   return "salt the key, or use a finer partition key";
 }

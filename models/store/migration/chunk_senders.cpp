@@ -61,6 +61,24 @@ double ChunkSenders::estimate_remaining_s(double done) const {
   return remaining_s;
 }
 
+ThrottledTime ChunkSenders::throttled_time() const {
+  ThrottledTime longest;
+  for (const bool is_at_receiver : {false, true}) {
+    const Bytes throttle =
+        is_at_receiver ? config_.rebalance.receive_throttle : config_.rebalance.throttle;
+    if (throttle.count == 0) continue;
+    std::map<NodeId, double> seconds_by_node;
+    for (const Assignment& a : assignments_) {
+      const Rebalancer::Flow& flow = a.table->flows_[a.flow];
+      double& own = seconds_by_node[is_at_receiver ? flow.destination : a.sender];
+      own += static_cast<double>(a.chunks) * static_cast<double>(flow.chunk.count) /
+             static_cast<double>(throttle.count);
+      if (own > longest.seconds) longest = {own, throttle, is_at_receiver};
+    }
+  }
+  return longest;
+}
+
 NodeId ChunkSenders::blocking_node() const {
   for (const Assignment& a : assignments_) {
     const Rebalancer::Flow& flow = a.table->flows_[a.flow];

@@ -33,6 +33,8 @@ class ChunkSenders {
   /// Extrapolates the rate so far, but not beyond the throttles of the node that finishes last.
   /// `done` is the share of the bytes that has moved; above 0.
   double estimate_remaining_s(double done) const;
+  /// For the chunks that have yet to be sent.
+  ThrottledTime throttled_time() const;
   /// A node that is marked down or behind a network partition, and without which the operation
   /// can't finish; else kNoNode.
   NodeId blocking_node() const;

@@ -64,6 +64,7 @@ class Rebalancer {
   Rebalancer& operator=(const Rebalancer&) = delete;
   Simulation& simulation() { return table_.cluster.simulation(); }
 
+  const Epoch& next_epoch() const { return next_; }
   bool is_migrating() const { return next_.placement != nullptr; }
 
   /// The nodes that hold `key` during a migration: `old_replicas`, with the

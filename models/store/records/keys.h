@@ -41,6 +41,9 @@ class Keys {
   /// The number of partition keys, if records share them and each has the same number of records;
   /// else 0.
   virtual double partition_keys() const { return 0; }
+  /// The share of the records, from index 0 on, whose partition keys are too large to count as
+  /// equal.
+  virtual double skewed_share() const { return 0; }
   /// The number of partitions if EvenPartitions is to place them; 0 if the store's placement
   /// decides where keys are.
   virtual std::uint32_t even_partitions() const { return 0; }
@@ -70,16 +73,20 @@ class KeySample {
 
   /// How many keys the table has.
   double count() const { return distinct_count() * copies_; }
+  double skewed_share() const {
+    return keys_.skewed_share() * keys_.count() / std::max(distinct_count(), 1.0);
+  }
   std::uint32_t copies() const { return copies_; }
-  /// Calls visit(key) for at most `max_keys` keys at evenly spaced indices.
+  /// Calls visit(key) for at most `max_keys` keys at evenly spaced indices, or for the
+  /// `first_share` of those.
   template <class F>
-  void for_each_key(std::size_t max_keys, F&& visit) const {
+  void for_each_key(std::size_t max_keys, F&& visit, double first_share = 1) const {
     const double all = count();
     const auto n = static_cast<std::uint64_t>(std::min(all, static_cast<double>(max_keys)));
     const double step = all / static_cast<double>(n);
     const double initial = keys_.count();
     bool any = false;
-    for (std::uint64_t i = 0; i < n; ++i) {
+    for (std::uint64_t i = 0; static_cast<double>(i) < first_share * static_cast<double>(n); ++i) {
       const double index = static_cast<double>(i) * step / copies_;
       const std::optional<Key> key = index < initial || distinct_count() == initial
                                          ? keys_.key(static_cast<std::uint64_t>(index))

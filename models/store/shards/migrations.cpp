@@ -155,7 +155,11 @@ Migrations::Plan Migrations::plan_membership_change(const MemberChange& change) 
       .keeps_data_in_place = config_.rebalance.on_join == OnJoin::stay && !change.joined.empty() &&
                              change.leaving.empty(),
       .queued = simulation().now() - change.requested_at,
-      .is_join_or_leave = !change.replaces && change.joined.size() + change.leaving.size() > 0};
+      .is_join_or_leave = !change.replaces && change.joined.size() + change.leaving.size() > 0,
+      .kind = change.replaces           ? MoveKind::rebuild
+              : !change.leaving.empty() ? MoveKind::leave
+              : !change.joined.empty()  ? MoveKind::join
+                                        : MoveKind::other};
   if (!plan.keeps_data_in_place && tables_.front()->balancer().has_planner()) {
     std::ranges::move(PlanningRound{balancers()}.change_membership(next), plan.epochs.begin());
     plan.may_drop_moves =
@@ -191,7 +195,8 @@ Process Migrations::migrate(Plan plan) {
     const std::size_t operation = log_.size();
     log_.push_back({.keeps_data_in_place = plan.keeps_data_in_place,
                     .queued = plan.queued,
-                    .is_join_or_leave = plan.is_join_or_leave});
+                    .is_join_or_leave = plan.is_join_or_leave,
+                    .kind = plan.kind});
     for (std::size_t i = 0; i < tables_.size(); ++i) {
       std::optional<PlannedEpoch>& epoch = plan.epochs[i];
       if (!epoch) continue;
@@ -204,6 +209,7 @@ Process Migrations::migrate(Plan plan) {
       log_part(i, rebalancer);
     }
     const auto senders = log_[operation].senders = std::make_shared<ChunkSenders>(migrating_);
+    log_[operation].throttled = senders->throttled_time();
     if (!plan.may_drop_moves) yield_when_stopped(operation);
     co_await senders->run();
     log_[operation].senders = nullptr;
@@ -318,7 +324,7 @@ Process Migrations::rebuild_recovered_nodes() {
     std::unique_ptr<Rebalancer> part =
         tables_[i]->rebalancer().begin_rebuild(nodes, counted_nodes(nodes.size()) + " rebuilt");
     if (part == nullptr) continue;
-    if (parts.empty()) log_.emplace_back();
+    if (parts.empty()) log_.emplace_back().kind = MoveKind::rebuild;
     log_part(i, *part);
     parts.push_back(rebuilders_.emplace_back(std::move(part)).get());
   }
@@ -329,6 +335,7 @@ Process Migrations::rebuild_recovered_nodes() {
   ++running_rebuilds_;
   const std::size_t operation = log_.size() - 1;
   const auto senders = log_[operation].senders = std::make_shared<ChunkSenders>(parts);
+  log_[operation].throttled = senders->throttled_time();
   if (config_.rebalance.rebuild_delay > 0s)
     co_await simulation().delay(config_.rebalance.rebuild_delay);
   co_await senders->run();
@@ -395,6 +402,8 @@ RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const 
     }
   }
   total.queued = operation.queued;
+  total.kind = config_.rebalance.instant ? MoveKind::other : operation.kind;
+  total.throttled = operation.throttled;
   if (operation.senders == nullptr) return total;
   if (const NodeId node = operation.senders->blocking_node(); node != kNoNode) {
     total.stopped_by = node;

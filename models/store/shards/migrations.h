@@ -66,6 +66,7 @@ class Migrations {
     bool may_drop_moves{};  ///< a planner's later rounds can make up for them
     Duration queued{};
     bool is_join_or_leave{};
+    MoveKind kind{};
   };
   /// A table's part of an operation: an entry of a rebalancer's log.
   struct LoggedPart {
@@ -79,7 +80,9 @@ class Migrations {
     bool keeps_data_in_place{};
     Duration queued{};
     bool is_join_or_leave{};
+    MoveKind kind{};
     std::shared_ptr<ChunkSenders> senders{};  ///< null once the operation has ended
+    ThrottledTime throttled{};
   };
 
   /// Whether a node is leaving now or in a queued change.

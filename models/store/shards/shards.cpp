@@ -158,47 +158,68 @@ std::uint16_t Shards::core_of(NodeId node, const Key& key) const {
 }
 
 std::vector<double> Shards::storage_bytes() const {
-  const std::shared_ptr<const Placement>& placement =
-      stored_placement_ != nullptr ? stored_placement_ : now_.placement;
+  Epoch stored = now_;
+  if (stored_placement_ != nullptr) stored.placement = stored_placement_;
+  return storage_bytes_in(stored);
+}
+
+std::vector<double> Shards::planned_storage_bytes() const {
+  return storage_bytes_in(rebalancer_.next_epoch());
+}
+
+std::vector<double> Shards::storage_bytes_in(const Epoch& epoch) const {
   std::vector<double> bytes(cluster_.size(), 0);
-  const double all = key_count() * static_cast<double>(record_size().count);
   // The number of keys that are placed independently of each other.
   const double placed = key_scheme_.is_composite_key() ? setup_.keys.partition_keys() : key_count();
   const double copies =  // expected replicas of one key per node
-      config_.replication.replicas / static_cast<double>(now_.membership.members.size());
-  if (can_estimate_storage_from_hash_ranges(placed, placed * copies) && !placement->keeps_order() &&
-      !now_.goal) {
-    const std::vector<Placement::Piece> pieces = key_scheme_.unwrap_placement(placement)->pieces();
-    std::uint64_t first = 0;
-    for (const Placement::Piece& piece : pieces) {
-      const double share = (static_cast<double>(piece.last - first) + 1) * 0x1p-64;
-      for (const NodeId node : piece.located.replicas) bytes[node.index()] += share * all;
-      first = piece.last + 1;
-    }
-    if (!pieces.empty()) return bytes;
+      config_.replication.replicas / static_cast<double>(epoch.membership.members.size());
+  std::vector<Placement::Piece> pieces;
+  if (can_estimate_storage_from_hash_ranges(placed, placed * copies) &&
+      !epoch.placement->keeps_order() && !epoch.goal)
+    pieces = key_scheme_.unwrap_placement(epoch.placement)->pieces();
+  const double sampled_share = pieces.empty() ? 1 : keys_.skewed_share();
+  const double even = (1 - sampled_share) * key_count() * static_cast<double>(record_size().count);
+  std::uint64_t first = 0;
+  for (const Placement::Piece& piece : pieces) {
+    const double share = (static_cast<double>(piece.last - first) + 1) * 0x1p-64;
+    for (const NodeId node : piece.located.replicas) bytes[node.index()] += share * even;
+    first = piece.last + 1;
   }
+  if (sampled_share > 0) add_sampled_bytes(epoch, sampled_share, bytes);
+  return bytes;
+}
+
+void Shards::add_sampled_bytes(const Epoch& epoch, double share, std::vector<double>& bytes) const {
+  const Placement* const placement = epoch.placement.get();
+  const double copies =
+      config_.replication.replicas / static_cast<double>(epoch.membership.members.size());
+  std::vector<double> replicas(bytes.size());
   std::size_t counted = 0;
   // Lookups are bound by cache misses, so prefetch 16 keys ahead.
   std::array<Key, 16> next{};
   const auto count = [&](const Key& key) {
-    for (const NodeId node : placement->locate(key).replicas) bytes[node.index()] += 1;
+    for (const NodeId node : placement->locate(key).replicas) replicas[node.index()] += 1;
   };
   // A smaller sample suffices for composite keys, since records with one partition key are
   // colocated.
   const double max_keys = key_scheme_.is_composite_key()
                               ? std::min(kMaxCountedKeys, kManyCopies / copies)
                               : kMaxCountedKeys;
-  keys_.for_each_key(static_cast<std::size_t>(max_keys), [&](const Key& key) {
-    Key& slot = next[counted % next.size()];
-    if (counted >= next.size()) count(slot);
-    slot = key;
-    placement->prefetch(key, PrefetchStage::after_next);
-    placement->prefetch(next[(counted + next.size() / 2) % next.size()], PrefetchStage::next);
-    ++counted;
-  });
+  keys_.for_each_key(
+      static_cast<std::size_t>(max_keys),
+      [&](const Key& key) {
+        Key& slot = next[counted % next.size()];
+        if (counted >= next.size()) count(slot);
+        slot = key;
+        placement->prefetch(key, PrefetchStage::after_next);
+        placement->prefetch(next[(counted + next.size() / 2) % next.size()], PrefetchStage::next);
+        ++counted;
+      },
+      share);
   for (std::size_t i = 0; i < std::min(counted, next.size()); ++i) count(next[i]);
-  for (double& b : bytes) b *= counted > 0 ? all / static_cast<double>(counted) : 0;
-  return bytes;
+  const double all = share * key_count() * static_cast<double>(record_size().count);
+  for (std::size_t i = 0; i < bytes.size() && counted > 0; ++i)
+    bytes[i] += replicas[i] * (all / static_cast<double>(counted));
 }
 
 std::vector<HeldCopy> Shards::replica_versions_of(const Key& key) const {

@@ -152,6 +152,8 @@ class Shards {
   /// Bytes stored per node: from hash-space shares, or by counting all keys or a sample of up to a
   /// million.
   std::vector<double> storage_bytes() const;
+  /// The same after the migration, which must be running.
+  std::vector<double> planned_storage_bytes() const;
 
   /// The record's version on each of its current replicas.
   std::vector<HeldCopy> replica_versions_of(const Key& key) const;
@@ -225,6 +227,9 @@ class Shards {
   friend class Migrations;
   friend class Table;
 
+  std::vector<double> storage_bytes_in(const Epoch& epoch) const;
+  /// Adds the bytes of the first `share` of the records, from a sample.
+  void add_sampled_bytes(const Epoch& epoch, double share, std::vector<double>& bytes) const;
   PlacementInput placement_input(const Membership& membership) const;
   std::shared_ptr<const Placement> build_placement(const PlacementInput& input) const;
   /// The fraction of keys with no replica for which `is_up(node)` holds; sampled for large tables.

@@ -5,6 +5,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
 #include "sim/scenario/load_checks.h"
 #include "sim/scenario/resources.h"
 #include "sim/scenario/run_estimate.h"
@@ -108,6 +109,10 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
   all.emplace_back(kMeanStoredBytes);
+  for (const TimedMove& move : kTimedMoves) {
+    for (const char* member : {"time_s", "estimated", "throttle_bytes", "at_receiver"})
+      all.push_back(move.metric(member));
+  }
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/metrics/move_times.h"
 #include "sim/tools/assessment/reason.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/metric_text.h"
@@ -49,6 +50,7 @@ std::vector<std::string> default_comparison_metrics(const Ranking& ranking) {
   for (const std::string& operation : operations) {
     if (operations.size() > 1) all.push_back(operation + kQueryP99Suffix);
   }
+  for (const TimedMove& move : kTimedMoves) all.emplace_back(move.time);
   std::erase_if(all, [&](const std::string& metric) {
     return std::ranges::none_of(means_of_designs(ranking, metric), [](double x) { return x > 0; });
   });

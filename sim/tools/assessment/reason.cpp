@@ -373,8 +373,12 @@ std::string reason_for_ranking(const Ranking& ranking, const RankedGroup& group,
       rival.value_or(group.tie_break ? contest.rival.value_or(*behind) : *behind);
   std::string metric = contest.metric;
   switch (ranking.flags[loser]) {
-    case DesignFlag::none:
     case DesignFlag::overloaded:
+      if (ranking.higher_is_better(metric) ==
+          (ranking.points[loser].mean(metric) > ranking.points[winner].mean(metric)))
+        return {};
+      [[fallthrough]];
+    case DesignFlag::none:
       // A reason says why a value is worse in the usual sense.
       if (ranking.higher_is_better(metric) != more_is_better(metric)) return {};
       break;

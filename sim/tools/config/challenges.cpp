@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "sim/tools/config/expanding_point.h"
@@ -88,6 +90,28 @@ void write_challenge_section(JsonValue& config, const NamedChallenge& challenge,
   }
   if (!challenge.name.empty())
     set_value(config, kChallengeName, JsonValue::of_string(challenge.name));
+}
+
+void keep_normal_history(JsonValue& changed, const JsonValue& normal) {
+  constexpr const char* kNormalWorkload = "/workload/history/normal";
+  const auto differs = [&](const char* setting) {
+    const auto text_in = [&](const JsonValue& config) {
+      const JsonValue* value = value_at(config, setting);
+      return value == nullptr ? "" : compact_json_text(*value);
+    };
+    return text_in(changed) != text_in(normal);
+  };
+  if (std::ranges::none_of(std::array{"/workload/arrivals", kMixTarget, kDistributionTarget},
+                           differs) ||
+      value_at(changed, "/workload/trace") != nullptr ||
+      value_at(changed, kNormalWorkload) != nullptr)
+    return;
+  const JsonValue* section = normal.find("workload");
+  JsonValue lasting = section != nullptr ? *section : JsonValue::of_object();
+  for (const char* setting : {"/extra", "/keys/flash", "/history"})
+    take_setting_from_config(lasting, setting);
+  set_origin(lasting, "");
+  set_value(changed, kNormalWorkload, std::move(lasting));
 }
 
 void store_challenge_changes(JsonValue& given, const NamedChallenge& challenge) {

@@ -36,6 +36,10 @@ void write_challenge_section(JsonValue& config, const NamedChallenge& challenge,
 /// entries, and rate factors multiply.
 JsonValue value_after_change(const JsonValue& config, const std::string& setting, JsonValue change);
 
+/// If a challenge has changed the lasting load of a run, stores the normal one in its config, so
+/// that the stored data stays the same. Both configs are without shorthands.
+void keep_normal_history(JsonValue& changed, const JsonValue& normal);
+
 // A result's given settings keep the changes apart, so that they still apply last after --set.
 
 void store_challenge_changes(JsonValue& given, const NamedChallenge& challenge);

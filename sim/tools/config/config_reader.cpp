@@ -357,6 +357,7 @@ class ConfigReader {
         const double factor = constant_rate_of(point) / constant_rate_of(plain);
         if (std::isnormal(factor)) point.challenge_rate_factor = factor;
       }
+      keep_normal_history(point.config, plain.config);
       store_challenge_changes(own, challenge);
       add_point(std::move(point), given_settings_json(own, swept), changed.overridden);
       name_challenge_in_errors(errors_.list, earlier_errors, challenge, challenges_);

@@ -23,7 +23,7 @@ void SettingResolver::set(StatedSettings& settings, const std::string& pointer,
       for (auto& [form, values] : take_other_forms_of_grid_axis(config, axis))
         settings.overridden.push_back({form, std::move(values), axis, value});
     }
-    for (const char* setting : {kNodeServiceSetting, kMitigationListSetting}) {
+    for (const char* setting : {kNodeServiceSetting, kNodeDiskSetting, kMitigationListSetting}) {
       if (is_within(pointer, setting)) write_long_form(config, setting);
     }
     if (!is_within(pointer, kDistributionTarget))

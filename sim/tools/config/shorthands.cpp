@@ -26,6 +26,7 @@ constexpr const char* kReadFromSetting = kShorthandTargets[2];
 constexpr const char* kNodeCountSetting = kShorthandTargets[4];
 constexpr const char* kReadLevelSetting = kShorthandTargets[5];
 constexpr const char* kWriteLevelSetting = kShorthandTargets[6];
+constexpr const char* kHistorySizeSetting = "/workload/history/size";
 
 struct Shorthand {
   std::string_view setting;
@@ -37,7 +38,7 @@ std::span<const Shorthand> all_shorthands() {
     std::vector<Shorthand> list{
         {kConsistencySetting,
          {kReadQuorumSetting, kWriteQuorumSetting, kReadLevelSetting, kWriteLevelSetting}},
-        {kDataSizeSetting, {kKeyCountTarget}},
+        {kDataSizeSetting, {kKeyCountTarget, kHistorySizeSetting}},
         {kShardCountSetting, {kNodeCountSetting}},
         {kOperationRatesSetting, {kRateTarget, kMixTarget}},
         {kRateFactorSetting, {}},
@@ -59,6 +60,10 @@ JsonValue long_form_of(std::string_view setting, const JsonValue& value) {
   JsonValue result = JsonValue::of_object_at(value);
   if (setting == kNodeServiceSetting) {
     result.members = {{"get", value}, {"put", value}};
+    return result;
+  }
+  if (setting == kNodeDiskSetting) {
+    result.members = {{"size", value}};
     return result;
   }
   result.kind = JsonValue::Kind::array;
@@ -119,13 +124,18 @@ class ReplicaShorthandExpander {
   }
 
   void expand_data_size(const JsonValue& value) {
-    const bool has_trace = point_.find("/workload/trace") != nullptr;
-    if (has_trace || point_.resolved("/system").text != "kv_store") {
-      return point_.add_error(kDataSizeSetting,
-                              has_trace ? "a trace has its own keys (/workload/trace)"
-                                        : "only \"system\": \"kv_store\" supports it",
-                              "remove it");
+    const std::string system = point_.resolved("/system").text;
+    const std::string retention = "/" + system + "/retention";
+    const bool accumulates = std::ranges::count(kRetentionSettings, retention) > 0;
+    for (const char* file : {"/workload/trace", "/video/catalog"}) {
+      if (point_.find(file) != nullptr)
+        return point_.add_error(kDataSizeSetting,
+                                fmt::format("the file has its own keys ({})", file), "remove it");
     }
+    if (!accumulates && system != "kv_store" && system != "video")
+      return point_.add_error(kDataSizeSetting,
+                              fmt::format("the system \"{}\" does not support it", system),
+                              "remove it");
     const Parsed<Bytes> size = parse_bytes(value);
     if (!size.value) return point_.add_error(kDataSizeSetting, size.wrong.what, size.wrong.instead);
     const Parsed<Sizes> sizes = parse_sizes(point_.resolved("/workload/value_size"));
@@ -138,8 +148,18 @@ class ReplicaShorthandExpander {
                               compact_json_text(value) + " is less than one replicated record",
                               "at least " + readable_bytes(per_key));
     }
-    point_.expand(kDataSizeSetting, kKeyCountTarget,
-                  JsonValue::of_number(fmt::format("{:.0f}", keys)));
+    if (point_.find(retention) != nullptr &&
+        point_.origin(retention) > point_.origin(kDataSizeSetting)) {
+      point_.record_loss(kDataSizeSetting, retention);
+      return point_.remove(kDataSizeSetting);
+    }
+    if (accumulates) {
+      point_.expand(kDataSizeSetting, kHistorySizeSetting,
+                    JsonValue::of_string(fmt::format("{:.0f}B", keys * mean)));
+    } else {
+      point_.expand(kDataSizeSetting, kKeyCountTarget,
+                    JsonValue::of_number(fmt::format("{:.0f}", keys)));
+    }
   }
 
   void expand_shard_count(const JsonValue& value) {
@@ -259,8 +279,9 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
         {"LOCAL_QUORUM", "wait for a majority of the replicas in the client's region"},
         {"EACH_QUORUM", "wait for a majority of the replicas in every region"}}},
       {kDataSizeSetting, "size", "", "",
-       "Total stored bytes including replicas, such as \"4TB\". Sets keys.count to this size / "
-       "(mean value size x replication factor). Only for kv_store without a trace."},
+       "Size of the base records with their replicas, such as \"4TB\"; a design's indexes, copies "
+       "and timelines come on top. Sets keys.count in kv_store and video, and history.size where "
+       "records accumulate."},
       {kShardCountSetting, "whole number", "", "",
        "Number of shards. Sets nodes to this number x the replication factor. Each shard is a "
        "replica set only if /store/replication/replica_sets is \"dedicated\"."},
@@ -306,6 +327,7 @@ bool contains_shorthand_setting(std::string_view setting, const JsonValue& value
 bool is_short_form(std::string_view setting, const JsonValue& value) {
   if (setting == kNodeServiceSetting)
     return value.is_string() || value.is_number() || parse_durations(value).value.has_value();
+  if (setting == kNodeDiskSetting) return value.is_string() && parse_bytes(value).value.has_value();
   return setting == kMitigationListSetting &&
          (value.is_string() || value.find("kind") != nullptr ||
           std::ranges::count(value.elements, "none", &JsonValue::text) > 0);
@@ -356,6 +378,7 @@ SweepValues take_other_forms_of_grid_axis(JsonValue& config, const std::string& 
 JsonValue take_shorthands_from_config(JsonValue& point) {
   write_long_form(point, kNodeServiceSetting);
   write_long_form(point, kMitigationListSetting);
+  write_long_form(point, kNodeDiskSetting);
   JsonValue taken = JsonValue::of_object();
   const auto take = [&](std::string_view setting) {
     if (std::optional<JsonValue> value = take_setting_from_config(point, setting))

@@ -23,6 +23,7 @@ inline constexpr const char* kConsistencySetting = "/store/replication/consisten
 inline constexpr const char* kDataSizeSetting = "/workload/data_size";
 inline constexpr const char* kShardCountSetting = "/cluster/shards";
 inline constexpr const char* kNodeServiceSetting = "/cluster/node/service";
+inline constexpr const char* kNodeDiskSetting = "/cluster/node/disk";
 inline constexpr const char* kMitigationListSetting = "/store/mitigations";
 inline constexpr const char* kLabVnodesSetting = "/lab/virtual_nodes";
 inline constexpr const char* kThrottleSetting = "/store/rebalance/throttle";

@@ -159,7 +159,9 @@ class WorkloadExpander {
                                    : point_.scenario().system_part<InputFiles>().listed_key_count();
     } catch (const UsageError&) {  // an unreadable file, which the run reports
     }
-    const bool is_valid = known && *known > 0 && *known <= kShorthandCounts.most;
+    const bool is_valid =
+        known && *known > 0 &&
+        (*known <= kShorthandCounts.most || point_.resolved("/system").text != "feed");
     keys_ = is_valid ? static_cast<double>(*known) : std::max(number(kKeyCountTarget), 1.0);
   }
 
@@ -504,7 +506,7 @@ std::optional<Problem> contradicting_default_warning(const JsonValue& point) {
 }
 
 std::optional<Problem> retention_in_minutes_warning(const JsonValue& point) {
-  for (const char* setting : {"/time_series/retention", "/analytics/retention"}) {
+  for (const char* setting : kRetentionSettings) {
     const JsonValue* retention = value_at(point, setting);
     if (retention == nullptr) continue;
     std::string_view unit = retention->text;

@@ -14,6 +14,8 @@ namespace shardsim {
 class ExpandingPoint;
 
 inline constexpr const char* kDevicesSetting = "/time_series/devices";
+inline constexpr std::array kRetentionSettings{"/time_series/retention", "/analytics/retention",
+                                               "/feed/retention", "/orders/retention"};
 inline constexpr const char* kIntervalSetting = "/time_series/interval";
 inline constexpr const char* kChattySetting = "/time_series/chatty";
 inline constexpr const char* kCelebritySetting = "/feed/followers/celebrity";

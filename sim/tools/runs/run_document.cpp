@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/readable.h"
+#include "sim/metrics/move_times.h"
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/diagnosis/cache_findings.h"
 #include "sim/tools/output/charts.h"
@@ -359,6 +360,12 @@ class RunFormatter {
     const double count = m_["/metrics/rebalance/count"];
     if (const double at_risk_s = m_["/metrics/replacement/at_risk_s"]; at_risk_s > 0)
       doc_.value("At risk", "data was under-replicated for " + format_duration(at_risk_s));
+    for (const TimedMove& move : kTimedMoves) {
+      const std::string throttle =
+          binding_throttle_text(move, [this](const std::string& metric) { return m_[metric]; });
+      if (!throttle.empty())
+        doc_.value("Throttle", fmt::format("{} limits the {}", throttle, move.name));
+    }
     if (listed == 0) return;
     const auto path = [](std::size_t i) {
       return fmt::format("/metrics/rebalance/operations/{}", i);

@@ -11,9 +11,11 @@
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/config/text.h"
 #include "sim/config/value_origin.h"
 #include "sim/products/products.h"
 #include "sim/scenario/product_defaults.h"
+#include "sim/scenario/stored_space.h"
 #include "sim/tools/assessment/not_modeled.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/output/metric_text.h"
@@ -130,6 +132,12 @@ class ConfigFormatter {
       add_value("/workload/value_size", "{} values");
     }
     add_value("/" + setting_as_text("/system") + "/compression", "{}x compression");
+    if (setting_as_text("/workload/history/size") == "0B" &&
+        value_at(config_.points[0].config, "/orders/retention") == nullptr)
+      add_value("/orders/past_orders", "{} stored orders per customer");
+    if (is_listed(setting_as_text("/system"), "orders time_series") &&
+        setting_as_text("/workload/history/follows_skew") == "false")
+      parts.emplace_back("skew affects only the load, not the stored data");
     if (!has_trace && !is_swept("/workload/keys/count") &&
         !is_swept("/" + setting_as_text("/system") + "/followers")) {
       std::ranges::move(
@@ -146,6 +154,11 @@ class ConfigFormatter {
     if (const std::string caches = describe_free_caches(); !caches.empty()) parts.push_back(caches);
     add("/cluster/node/contention", describe_contention());
     add("/cluster/node/memory", "all data in memory");
+    if (has_limited_space(scenario_->cluster)) {
+      parts.emplace_back("no space for compaction or snapshots");
+    } else if (scenario_->challenge.on) {
+      parts.emplace_back("unlimited disks");
+    }
     if (setting_as_text("/store/replication/replicas") != "1") {
       if (has_replica_sets()) {
         add_value("/store/replication/read_quorum", "R={}");

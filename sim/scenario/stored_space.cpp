@@ -1,0 +1,83 @@
+#include "sim/scenario/stored_space.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <memory>
+
+#include "sim/cluster/cluster.h"
+#include "sim/cluster/system.h"
+#include "sim/cluster/system_report.h"
+#include "sim/metrics/design_checks.h"
+#include "sim/scenario/run.h"
+
+namespace shardsim {
+
+namespace {
+
+double needed_space_of(std::size_t node, const SystemReport& report) {
+  const std::vector<double>& planned = report.planned_storage_bytes;
+  return std::max(report.storage_bytes[node], node < planned.size() ? planned[node] : 0);
+}
+
+/// 0 if it is unlimited.
+Bytes available_space_of(std::size_t node, Limit which, const ClusterConfig& cluster) {
+  const StorageConfig& common = cluster.node.storage;
+  if (which == Limit::memory_size) return common.is_limited_by_memory() ? common.memory : Bytes{};
+  const Bytes own = cluster.class_of_node(node).disk;
+  return own.count > 0 ? own : common.disk_size;
+}
+
+}  // namespace
+
+bool has_limited_space(const ClusterConfig& cluster) {
+  return cluster.node.storage.disk_size.count > 0 || cluster.node.storage.is_limited_by_memory() ||
+         std::ranges::any_of(cluster.classes,
+                             [](const NodeClassConfig& c) { return c.disk.count > 0; });
+}
+
+double fullest_node_bytes(const SystemReport& report) {
+  double fullest = kUnknown;
+  for (std::size_t node = 0; node < report.storage_bytes.size(); ++node)
+    fullest = std::fmax(fullest, needed_space_of(node, report));
+  return fullest;
+}
+
+std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemReport& report) {
+  std::vector<LimitUse> usage;
+  for (const Limit which : {Limit::disk_size, Limit::memory_size}) {
+    LimitUse fullest;
+    for (std::size_t node = 0; node < report.storage_bytes.size(); ++node) {
+      const LimitUse use{which, needed_space_of(node, report),
+                         static_cast<double>(available_space_of(node, which, cluster).count)};
+      if (use.limit > 0 && (fullest.limit == 0 || use.usage() > fullest.usage())) fullest = use;
+    }
+    if (fullest.limit > 0) usage.push_back(fullest);
+  }
+  return usage;
+}
+
+std::vector<Problem> space_warnings(const Scenario& scenario) {
+  if (!has_limited_space(scenario.cluster)) return {};
+  const auto build_workload = [&] { return build_scenario_workload(scenario); };
+  const std::unique_ptr<Workload> workload = build_workload();
+  Simulation simulation;
+  Cluster cluster{simulation, scenario.cluster, scenario.seed};
+  const std::unique_ptr<System> system = scenario.system_model().build(
+      {simulation, cluster, *workload, scenario.seed, true, build_workload});
+  system->start();
+  SystemReport report;
+  system->report(report);
+  std::vector<Problem> warnings;
+  for (const LimitUse& use : space_usage(scenario.cluster, report)) {
+    for (const FailedCheck& failed : failed_checks({.limits = {use}})) {
+      warnings.push_back(
+          {Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space), failed.reason,
+           "`shardsim capacity --fewest-nodes` finds a cluster that holds the data"});
+    }
+  }
+  return warnings;
+}
+
+}  // namespace shardsim

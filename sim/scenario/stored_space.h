@@ -1,0 +1,29 @@
+#pragma once
+
+#include <vector>
+
+#include "sim/cluster/limits.h"
+#include "sim/engine/error.h"
+
+// Whether the stored data fits the nodes. A node needs the space for what it stores now, or for
+// what a running migration will leave on it if that is more.
+
+namespace shardsim {
+
+struct ClusterConfig;
+class Scenario;
+struct SystemReport;
+
+/// Whether a disk's size, or the memory of an in-memory database, limits the data of some node.
+bool has_limited_space(const ClusterConfig& cluster);
+
+/// The most data on any node; NaN if the report lacks it.
+double fullest_node_bytes(const SystemReport& report);
+
+/// For each of these limits, the node that uses the largest share of it.
+std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemReport& report);
+
+/// Builds the system, and warns if its initial data does not fit.
+std::vector<Problem> space_warnings(const Scenario& scenario);
+
+}  // namespace shardsim
