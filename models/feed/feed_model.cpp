@@ -16,6 +16,7 @@
 #include "models/store/config/store_guarantees.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
+#include "sim/cluster/access_paths.h"
 #include "sim/cluster/derived_quantities.h"
 #include "sim/cluster/featured_metrics.h"
 #include "sim/cluster/read_guarantees.h"
@@ -33,12 +34,19 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                         public StatedAssumptions,
                         public DerivedQuantities,
                         public FeaturedMetrics,
-                        public ReadGuarantees {
+                        public ReadGuarantees,
+                        public DeclaredAccessPaths {
  public:
   using ModelByRows::ModelByRows;
 
   bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }
   bool has_node_caches() const override { return config_.cache > Duration{0}; }
+  AccessPaths access_paths() const override {
+    if (config_.partition_by != TweetsBy::tweet) return {};
+    AccessPaths paths{.by_local_index = {"user"}};
+    if (config_.fan_out != FanOut::write) paths.by_local_index.emplace_back("home");
+    return paths;
+  }
   bool guarantees_fresh_reads() const override {
     return serves_only_fresh_reads(store_) && !may_cache_reads() && config_.fan_out == FanOut::read;
   }
@@ -82,6 +90,16 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
           q.title));
     }
     return all;
+  }
+  std::string deciding_costs(const ServiceConfig& service, Bytes value_size) const override {
+    const Duration page =
+        service.multi_scan.mean() +
+        config_.page * (service.scan_row.mean() + service.read_time_for_size(value_size));
+    const Duration entry = service.multi_put.mean() +
+                           service.write_time_for_size(FeedConfig::timeline_entries_size(1));
+    if (entry <= Duration{0}) return {};
+    const double writes = seconds(page) / seconds(entry);
+    return fmt::format("reading a page costs {:.{}f} timeline writes", writes, writes < 10 ? 1 : 0);
   }
   std::vector<DerivedQuantity> derived_quantities(std::uint64_t users) const override {
     if (config_.graph.on || users == 0) return {};

@@ -14,6 +14,7 @@
 #include "models/store/service.h"
 #include "models/store/store_model.h"
 #include "models/systems.h"
+#include "sim/cluster/access_paths.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/system_fit.h"
 #include "sim/cluster/workload.h"
@@ -186,11 +187,18 @@ class ShardListWorkload final : public DerivedWorkload {
   RandomStream shard_;
 };
 
-class KvStoreModel final : public StoreModel, public WorkloadMapping, public ReadGuarantees {
+class KvStoreModel final : public StoreModel,
+                           public WorkloadMapping,
+                           public ReadGuarantees,
+                           public DeclaredAccessPaths {
  public:
   using StoreModel::StoreModel;
 
   bool may_cache_reads() const override { return has_cache_tier(store_); }
+  AccessPaths access_paths() const override {
+    if (store_.key_scheme.is_composite_key()) return {};
+    return {.by_key_order = {"scan"}};
+  }
   bool guarantees_fresh_reads() const override { return serves_only_fresh_reads(store_); }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<KvStore>(store_, input);

@@ -11,6 +11,7 @@
 #include "models/orders/orders_workload.h"
 #include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
+#include "sim/cluster/access_paths.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/engine/error.h"
 
@@ -18,11 +19,31 @@ namespace shardsim {
 
 namespace {
 
-class OrdersModel final : public ModelByRows<Orders, OrdersConfig>, public ReadGuarantees {
+class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
+                          public ReadGuarantees,
+                          public DeclaredAccessPaths {
  public:
   using ModelByRows::ModelByRows;
 
   bool may_cache_reads() const override { return has_cache_tier(store_); }
+  AccessPaths access_paths() const override {
+    AccessPaths paths;
+    const auto add = [&](OrdersBy by, std::string_view setting,
+                         std::initializer_list<std::string_view> operations) {
+      if (by == config_.partition_by) return;
+      if (config_.index_kind(by) == OrderIndex::global)
+        paths.synchronous_indexes.push_back(setting);
+      if (config_.index_kind(by) == OrderIndex::local)
+        paths.by_local_index.insert(paths.by_local_index.end(), operations);
+    };
+    add(OrdersBy::customer, "/orders/by_customer", {"list"});
+    add(OrdersBy::time, "/orders/by_time", {"range", "batch"});
+    const bool id_tells_partition =
+        config_.order_ids == OrderIds::with_shard ||
+        (config_.order_ids == OrderIds::time_ordered && config_.partition_by == OrdersBy::time);
+    if (!id_tells_partition) add(OrdersBy::order, "/orders/by_order", {"get", "update"});
+    return paths;
+  }
   bool guarantees_fresh_reads() const override {
     return serves_only_fresh_reads(store_) && config_.by_customer != OrderIndex::later &&
            config_.by_order != OrderIndex::later && config_.by_time != OrderIndex::later;

@@ -12,12 +12,14 @@
 #include "models/store/operation_rows.h"
 #include "models/time_series/time_series_service.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/stated_assumptions.h"
 
 namespace shardsim {
 
 namespace {
 
 class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
+                              public StatedAssumptions,
                               public ReadGuarantees {
  public:
   using ModelByRows::ModelByRows;
@@ -29,6 +31,12 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.auto_salts.set(4 * cluster.nodes);
     settings.add(config_);
+  }
+  std::vector<std::string> derived_assumptions(std::uint64_t /*devices*/) const override {
+    if (config_.preset == 0 || config_.write_devices > 1) return {};
+    const std::string batches{time_series_presets()[config_.preset - 1].client_batches};
+    if (batches.empty()) return {};
+    return {"a batch size of 1 device per write (time_series.write_devices; " + batches + ")"};
   }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     store_.rebalance.stays_by_default =

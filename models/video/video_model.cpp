@@ -14,6 +14,7 @@
 #include "models/store/operation_rows.h"
 #include "models/systems.h"
 #include "models/video/video_service.h"
+#include "sim/cluster/access_paths.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
@@ -27,12 +28,30 @@ namespace {
 
 class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
                          public StatedAssumptions,
-                         public ReadGuarantees {
+                         public ReadGuarantees,
+                         public DeclaredAccessPaths {
  public:
   using ModelByRows::ModelByRows;
 
   bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }
   bool has_node_caches() const override { return config_.top_refresh > Duration{0}; }
+  AccessPaths access_paths() const override {
+    AccessPaths paths;
+    const auto add = [&](VideosBy by, std::string_view setting, std::string_view operation) {
+      if (by == config_.partition_by) return;
+      if (config_.index_kind(by) == VideoIndex::global)
+        paths.synchronous_indexes.push_back(setting);
+      if (config_.index_kind(by) == VideoIndex::local) paths.by_local_index.push_back(operation);
+    };
+    add(VideosBy::creator, "/video/by_creator", "creator");
+    add(VideosBy::tag, "/video/by_tag", "tag");
+    // A list by creator or by tag can be filtered by the other.
+    if (paths.by_local_index.size() == 2 || config_.by_creator_and_tag != VideoIndex::local)
+      add(VideosBy::creator_and_tag, "/video/by_creator_and_tag", "creator_tag");
+    if (config_.partition_by != VideosBy::video && config_.by_video == VideoLookup::local)
+      paths.by_local_index.emplace_back("get");
+    return paths;
+  }
   bool guarantees_fresh_reads() const override {
     return serves_only_fresh_reads(store_) && !may_cache_reads() &&
            config_.view_batch == Duration{0} &&

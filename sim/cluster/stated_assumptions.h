@@ -19,6 +19,10 @@ class StatedAssumptions {
   virtual std::vector<std::string> derived_assumptions(std::uint64_t /*key_count*/) const {
     return {};
   }
+  /// The same for a ratio of costs; empty if none decides.
+  virtual std::string deciding_costs(const ServiceConfig& /*service*/, Bytes /*value_size*/) const {
+    return {};
+  }
 };
 
 /// The time until a node is marked down: from its failure or, under phi accrual, its last

@@ -128,6 +128,13 @@ constinit const DatabaseProduct dynamodb_product{
     .omissions = kDynamoOmissions,
     .version = "2012-08-10",
     // Item collections stay whole with a local secondary index.
-    .other_placements = "slots"};
+    .other_placements = "slots",
+    .data_model = {
+        .no_local_index = "A local index has the table's partition key (Developer Guide, Local "
+                          "Secondary Indexes).",
+        .no_key_order =
+            "A Query takes one value of the partition key (Developer Guide, Querying tables).",
+        .no_synchronous_index = "Global indexes are updated asynchronously (Developer Guide, "
+                                "Global Secondary Indexes)."}};
 
 }  // namespace shardsim::product_facts

@@ -77,6 +77,14 @@ struct KeyRules {
   bool can_hash(std::size_t columns) const { return columns == 1 || why_one_hashed_column.empty(); }
 };
 
+/// How a product can find records. Each member is the source for what it lacks, or empty if it has
+/// that.
+struct DataModel {
+  std::string_view no_local_index{};        ///< that is searched without the partition key
+  std::string_view no_key_order{};          ///< across partition keys
+  std::string_view no_synchronous_index{};  ///< its own global indexes lag
+};
+
 struct ProductRules;
 struct SqlOverheads;
 /// The rules of a product that refuses no statement and has no global index.
@@ -110,6 +118,7 @@ struct DatabaseProduct {
   std::string_view version{};  ///< the release that the facts and rules describe
   /// The placement strategies that it offers besides its default, separated by spaces.
   std::string_view other_placements{};
+  DataModel data_model{};
 
   bool is_generic() const { return facts.empty(); }
 };

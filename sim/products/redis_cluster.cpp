@@ -9,7 +9,7 @@ namespace shardsim::product_facts {
 
 namespace {
 
-constexpr std::string_view kRedis = "Measured: Redis 7.0.15, values of 1 KiB.";
+constexpr std::string_view kRedis = "Measured: Redis 7.0.15, values of 1 KiB, minus read_kib.";
 constexpr std::string_view kRedisSet = "Measured: Redis 7.0.15, values of 100 bytes.";
 
 constexpr auto kRedisFacts = fact_table({
@@ -64,15 +64,15 @@ constinit const Database redis_preset{
     .name = "redis",
     .summary = "Redis, Valkey: all data in memory",
     .service = {.coordinate = {0us, kClientsKnow},
-                .get = {12'600ns, kRedis},
-                .multi_get = {1'400ns, kRedis},
+                .get = {11'800ns, kRedis},
+                .multi_get = {600ns, kRedis},
                 .put = {12'800ns, kRedisSet},
                 .multi_put = {1'700ns, kRedisSet},
                 .append = kAppend,
                 .scan = {11'200ns, "Measured: Redis 7.0.15, a message."},
-                .multi_scan = {1'400ns, "As for a get."},
+                .multi_scan = {1'400ns, "As for a get of 1 KiB."},
                 .scan_row = {50ns, "Measured: Redis 7.0.15, LRANGE of 1,000 elements."},
-                .read_kib = {0us, kWithRecord},
+                .read_kib = {800ns, "Measured: Redis 7.0.15, LRANGE of 300-byte elements."},
                 .write_kib = {0us, kWithRecord},
                 .stream = {1'700ns, kMoved}},
     .behavior = {
@@ -92,6 +92,11 @@ constinit const DatabaseProduct redis_cluster_product{
     .refused_systems = "analytics table orders video time_series",
     .why_refused = "it finds records only by their key",
     .omissions = kRedisOmissions,
-    .version = "7.0"};
+    .version = "7.0",
+    .data_model = {
+        .no_local_index = "The application keeps its indexes in keys of their own (Redis manual, "
+                          "Secondary indexing).",
+        .no_key_order =
+            "SCAN visits all keys, and applies its pattern afterwards (Redis manual, SCAN)."}};
 
 }  // namespace shardsim::product_facts

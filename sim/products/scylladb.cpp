@@ -89,6 +89,10 @@ constinit const DatabaseProduct scylladb_product{
     .omissions = kScyllaOmissions,
     .version = "2025.1",
     // Keyspaces without tablets use vnodes.
-    .other_placements = "ring"};
+    .other_placements = "ring",
+    .data_model = {.no_local_index = "A local index has the table's partition key (ScyllaDB "
+                                     "manual, Local Secondary Indexes).",
+                   .no_key_order = "Rows are found by the hash of their partition key (ScyllaDB "
+                                   "manual, Global Secondary Indexes)."}};
 
 }  // namespace shardsim::product_facts

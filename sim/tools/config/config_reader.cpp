@@ -384,6 +384,7 @@ class ConfigReader {
     auto& [scenario, report] = reading;
     if (report.errors.empty()) {
       if (!fit_.admit_challenge(point, scenario)) return;
+      fit_.fit_to_data_model(point, reading, selects_designs_);
       fit_.note_read_guarantees(point, scenario);
       fit_.allow_for_failover(point, reading);
     }

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 
+#include "sim/cluster/access_paths.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
@@ -119,6 +121,43 @@ bool ProblemFit::admit_design(const JsonValue& point, const SweepValues& values,
   return is_selected;
 }
 
+void ProblemFit::fit_to_data_model(Point& point, ReadScenario& read, bool is_selected) {
+  if (config_.challenges.empty() || read.scenario.study() != nullptr) return;
+  const DatabaseProduct& product = *read.scenario.cluster.product;
+  const DataModel& model = product.data_model;
+  const AccessPaths paths = read.scenario.system_part<DeclaredAccessPaths>().access_paths();
+  const std::string* name = selected_value(point.values, kPointName);
+  const auto require = [&](const std::vector<std::string_view>& operations, const char* feature) {
+    for (const std::string_view operation : operations) {
+      if (!read.scenario.workload().may_have(operation) ||
+          !unserved_designs_.insert(without_challenge(point.values)).second)
+        continue;
+      append_unique(
+          unavailable_[fmt::format("{} has no {}, so each `{}` would read the whole table",
+                                   product.name, feature, operation)],
+          name != nullptr ? '"' + value_text(*name) + '"' : "this design");
+      runs_unavailable_ = is_selected || name == nullptr;
+    }
+  };
+  if (!model.no_local_index.empty())
+    require(paths.by_local_index, "local index across partition keys");
+  if (!model.no_key_order.empty()) require(paths.by_key_order, "order across partition keys");
+  if (model.no_synchronous_index.empty() || paths.synchronous_indexes.empty()) return;
+  for (const std::string_view setting : paths.synchronous_indexes) {
+    const JsonValue* kind = value_at(point.config, setting);
+    const bool is_built_in = kind != nullptr && kind->is_assumed && !is_from_option(*kind);
+    append_unique(
+        config_.notes.lines,
+        fmt::format("Indexes: {} updates its global indexes asynchronously, {}", product.name,
+                    is_built_in ? "and so do the built-in designs here"
+                                : "so the application must write a synchronous one"));
+    if (is_built_in)
+      set_value(point.config, setting,
+                with_source_location_of(JsonValue::of_string("async"), *kind));
+  }
+  read = read_scenario(point.config, config_.file, config_.folder, *config_.registries);
+}
+
 bool ProblemFit::has_fixed_time_to_adapt(const Point& point, const Scenario& scenario) const {
   const auto challenge = std::ranges::find(challenges_, point.challenge, &NamedChallenge::name);
   if (point.challenge.empty() || find_swept_value(challenge->section, kTimeToAdapt) != nullptr ||
@@ -190,6 +229,12 @@ void ProblemFit::note_read_guarantees(const Point& point, const Scenario& scenar
 
 void ProblemFit::finish(std::vector<Problem>& errors) {
   std::vector<std::string>& lines = config_.notes.lines;
+  if (!unserved_designs_.empty() && !runs_unavailable_ && errors.empty()) {
+    std::erase_if(config_.points, [&](const Point& p) {
+      return unserved_designs_.contains(without_challenge(p.values));
+    });
+    if (!config_.points.empty()) config_.first = std::make_shared<Scenario>(config_.scenario(0));
+  }
   if (!lengthened_.empty()) {
     lines.insert(lines.begin(), fmt::format("Time to adapt: {}{} in {}, to cover detection and "
                                             "failover (--set challenge.adapt overrides it)",

@@ -21,6 +21,9 @@ class ProblemFit {
   /// False if the design's `values` choose a placement that the product lacks, unless the user has
   /// selected the design. `point` is the config with these values.
   bool admit_design(const JsonValue& point, const SweepValues& values, bool is_selected);
+  /// Gives a built-in design the product's kind of global index. finish() leaves out a design whose
+  /// requests the product can serve only by scanning the table, unless the user has selected it.
+  void fit_to_data_model(Point& point, ReadScenario& read, bool is_selected);
   /// Lets the time to adapt cover a failover. `read` is the point's scenario, without errors.
   void allow_for_failover(Point& point, ReadScenario& read);
   /// False if the cluster cannot face the point's challenge.
@@ -41,6 +44,7 @@ class ProblemFit {
   /// The quoted names of the designs that a product lacks, by the reason.
   std::map<std::string, std::vector<std::string>> unavailable_;
   bool runs_unavailable_{};
+  std::set<Selection> unserved_designs_;
   std::vector<std::string> lengthened_;  ///< the quoted names of challenges
   std::set<Duration> times_to_adapt_;
 };

@@ -42,6 +42,12 @@ std::string describe_product_rules(const DatabaseProduct& product) {
 Explanation explain_product(const DatabaseProduct& product) {
   Explanation explanation{std::string{product.name}, "product", std::string{product.summary},
                           describe_product_rules(product)};
+  const DataModel& model = product.data_model;
+  for (const std::string_view lack :
+       {model.no_local_index, model.no_key_order, model.no_synchronous_index}) {
+    if (!lack.empty())
+      explanation.theory += fmt::format("{}{}", explanation.theory.empty() ? "" : " ", lack);
+  }
   for (const ProductFact& fact : product.facts) {
     std::string value{fact.value};
     if (!fact.condition.text.empty()) value += fmt::format(", {}", fact.condition.text);

@@ -145,6 +145,7 @@ class ConfigFormatter {
               std::strtoull(setting_as_text("/workload/keys/count").c_str(), nullptr, 10)),
           std::back_inserter(parts));
     }
+    if (const std::string costs = describe_deciding_costs(); !costs.empty()) parts.push_back(costs);
     std::ranges::move(std::ranges::count(varied_, "/product") > 0
                           ? describe_each_product()
                           : describe_servers_and_routers(false),
@@ -217,6 +218,17 @@ class ConfigFormatter {
   }
 
  private:
+  std::string describe_deciding_costs() const {
+    const auto* size = find_setting("/workload/value_size");
+    if (size == nullptr || is_swept("/workload/value_size") || is_swept("/cluster/node/service") ||
+        is_swept("/feed/page"))
+      return {};
+    const auto sizes = parse_sizes(parse_json(size->value, config_.file)).value;
+    if (!sizes) return {};
+    return scenario_->system_part<StatedAssumptions>().deciding_costs(
+        scenario_->cluster.node.service, sizes->mean());
+  }
+
   /// Adds the settings whose defaults follow a swept one, as quorums follow the replication factor.
   void add_derived_variations() {
     constexpr std::size_t kMaxResolved = 16;

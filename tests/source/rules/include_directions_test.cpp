@@ -27,7 +27,7 @@ const std::vector<Rule> kRules = {
     // Tools may depend on scenarios, results, and the descriptions that systems provide.
     {"sim/tools/",
      {"sim/engine/", "sim/config/", "sim/records/", "sim/products/", "sim/metrics/",
-      "sim/scenario/", "sim/plugins/", "sim/cluster/cluster_config.h",
+      "sim/scenario/", "sim/plugins/", "sim/cluster/access_paths.h", "sim/cluster/cluster_config.h",
       "sim/cluster/derived_quantities.h", "sim/cluster/featured_metrics.h", "sim/cluster/limits.h",
       "sim/cluster/read_guarantees.h", "sim/cluster/schema_facts.h",
       "sim/cluster/stated_assumptions.h", "sim/cluster/system_fit.h", "sim/cluster/system_kind.h"}},
