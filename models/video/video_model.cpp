@@ -152,8 +152,12 @@ std::unique_ptr<SystemModel> make_video_model(const SystemContext& context) {
 
 SystemFit fit_videos(const FitInput& input) {
   if (input.profile.kind != FileKind::videos) return {};
-  return {.section =
-              json_object({{"catalog", json_object({{"file", json_string(input.data_path)}})}})};
+  JsonMembers catalog{{"file", json_string(input.data_path)}};
+  for (const ColumnUse& column : input.profile.uses) {
+    if (!column.role.empty() && column.role != column.name)
+      catalog.emplace_back(column.role, json_string(column.name));
+  }
+  return {.section = json_object({{"catalog", json_object(std::move(catalog))}})};
 }
 
 CapacityUse capacity_of_video(const VideoConfig& config, CapacityUse use) {

@@ -207,7 +207,9 @@ RecordReader::Found RecordReader::split_declared_fields() {
   }
   fields_.assign(declared_names_.size(), "");
   for (std::size_t i = 0; i < declared_values_.size(); ++i) {
-    if (declared_columns_[i] < fields_.size()) fields_[declared_columns_[i]] = declared_values_[i];
+    // The format writes "-" for a field without a value.
+    if (declared_columns_[i] < fields_.size() && declared_values_[i] != "-")
+      fields_[declared_columns_[i]] = declared_values_[i];
   }
   return Found::row;
 }

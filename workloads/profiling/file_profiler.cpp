@@ -50,6 +50,33 @@ TimeUnit requested_time_unit(const ProfileRequest& request) {
                                fmt::join(names, ", ")));
 }
 
+/// The column with a role in a catalog: the role's own name, or else a usual one. `names.size()` if
+/// there is none.
+std::size_t find_catalog_column(std::span<const std::string> names, std::string_view role,
+                                const std::string& file) {
+  constexpr auto kUsualNames =
+      std::to_array<std::pair<std::string_view, std::string_view>>({{"video", "video_id"},
+                                                                    {"video", "id"},
+                                                                    {"creator", "creator_id"},
+                                                                    {"creator", "channel_id"},
+                                                                    {"creator", "channel"},
+                                                                    {"creator", "channel_title"},
+                                                                    {"creator", "channel_name"},
+                                                                    {"creator", "uploader_id"},
+                                                                    {"creator", "uploader"},
+                                                                    {"tags", "video_tags"},
+                                                                    {"tags", "hashtags"},
+                                                                    {"tags", "keywords"},
+                                                                    {"views", "view_count"},
+                                                                    {"views", "play_count"},
+                                                                    {"views", "plays"}});
+  std::size_t column = find_column_index(names, role, file);
+  for (const auto& [its_role, name] : kUsualNames) {
+    if (its_role == role && column == names.size()) column = find_column_index(names, name, file);
+  }
+  return column;
+}
+
 /// Decides from a table's column names what its rows are, and gives the columns of a log their
 /// roles.
 void assign_table_columns(const ProfileRequest& request, FileLayout& layout) {
@@ -63,7 +90,12 @@ void assign_table_columns(const ProfileRequest& request, FileLayout& layout) {
     return find_column_index(layout.columns, name, request.file) < layout.columns.size();
   };
   const bool log = request.system == kTableSystem || !request.time.empty() || !request.key.empty();
-  if (!log && has("video") && has("creator") && has("tags")) {
+  const auto has_role = [&](std::string_view role) {
+    return find_catalog_column(layout.columns, role, request.file) < layout.columns.size();
+  };
+  // A log of views may have the other columns too, but no counts.
+  if (!log && (std::ranges::all_of(std::array{"video", "creator", "tags"}, has) ||
+               std::ranges::all_of(std::array{"video", "creator", "tags", "views"}, has_role))) {
     layout.kind = FileKind::videos;
     return;
   }
@@ -333,7 +365,10 @@ void count_rows_of_list_file(const ProfileRequest& request, const FileLayout& la
     }
     facts.layout = edges.describe_detected_format();
   } else {
-    TableReader videos{file, file, "catalog", {"creator"}};
+    TableReader videos{file,
+                       file,
+                       "catalog",
+                       {layout.columns[find_catalog_column(layout.columns, "creator", file)]}};
     for (auto found = videos.next(); found != TableReader::Found::end; found = videos.next()) {
       const std::string_view creator =
           found == TableReader::Found::row
@@ -349,7 +384,7 @@ void count_rows_of_list_file(const ProfileRequest& request, const FileLayout& la
     facts.layout = videos.describe_layout();
     ColumnRoles roles{file, videos.column_names()};
     for (const char* role : {"video", "creator", "tags", "views"}) {
-      const std::size_t column = find_column_index(videos.column_names(), role, file);
+      const std::size_t column = find_catalog_column(videos.column_names(), role, file);
       if (column < videos.column_names().size()) roles.assign(column, role);
     }
     facts.uses = roles.role_of_each_column();

@@ -145,15 +145,16 @@ int calibrate_config_from_measurements(const Session& session, const FitArgument
         "--product: calibration models one server; leave it out, and copy the calibrated `node` "
         "section into a config that names the product");
   }
-  warn_of_unused_options(
-      session, arguments,
-      {"--cpu", "--growth", "--nodes", "--system", "--key", "--weight", "--order-id",
-       "--time-of-day", "--time-unit", "--whole", "--replay", "--names"},
-      "the calibration of one server from measurements");
+  warn_of_unused_options(session, arguments,
+                         {"--cpu", "--growth", "--nodes", "--key", "--weight", "--order-id",
+                          "--time-of-day", "--time-unit", "--whole", "--replay", "--names"},
+                         "the calibration of one server from measurements");
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
   CostChoices choices{.cores = arguments.measured.cores, .quiet = arguments.quiet};
   choices.config = checked_output_config_path(arguments);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
+  if (const SystemKind* system = system_by_name(arguments.columns.system, session.registries))
+    choices.system = system->name;
   choices.measured = arguments.measured;
   choices.measured.files = arguments.files;
   choices.measured.time = arguments.columns.time;

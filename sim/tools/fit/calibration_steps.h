@@ -156,4 +156,10 @@ SHARDSIM_ALIAS(inline void calibrate_write_ahead_log(const std::vector<MeasuredL
                                                      CalibratedCosts& costs),
                calibrate_write_ahead_log(loads, cores, costs))
 
+/// Whether the operation's name is that of a scan, such as "list" or "LRANGE".
+bool is_scan_span(const MeasuredSpan& span);
+
+/// Sets the costs of a seek and of a row. The other members of `costs` must be calibrated.
+void calibrate_scans(const Spans& scans, std::uint32_t cores, CalibratedCosts& costs);
+
 }  // namespace shardsim

@@ -316,10 +316,17 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
   const bool by_latency = spans.empty();
   spans = by_latency ? spans_with_latencies(all, file) : spans_at_typical_load(spans, cores, file);
   const auto calibrate = by_latency ? calibrate_from_latency : calibrate_from_cpu_time;
+  const std::size_t used = spans.size();
+  Spans scans = by_latency ? Spans{} : spans;
+  std::erase_if(scans, std::not_fn(is_scan_span));
+  // If there is nothing else, scans stand for the other requests too.
+  if (!scans.empty() && scans.size() < used) std::erase_if(spans, is_scan_span);
   Spans lower = spans;
   const std::vector<Spans> highest = hold_out_highest_loads(lower);
   CalibratedCosts costs = calibrate(spans, cores);
   costs.all = all.size();
+  costs.spans = used;
+  if (!scans.empty()) calibrate_scans(scans, cores, costs);
   if (by_latency && costs.most_busy < kMinCalibrationLoad) {
     throw UsageError(file +
                      ": latency hardly rises with load, so service time can't be separated from "

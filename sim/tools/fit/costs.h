@@ -91,6 +91,8 @@ struct CalibratedCosts {
   std::vector<HoldoutCheck> held_out{};
   CostEstimate wake{};  ///< extra CPU time of a request that finds a core idle
   CalibratedPauses pauses{};
+  CostEstimate scan{};  ///< the seek; unknown without measured scans
+  CostEstimate scan_row{};
 };
 
 /// Calibrates request costs. Mean costs are fitted to the CPU time at 20% to 90% utilization: on an

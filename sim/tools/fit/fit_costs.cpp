@@ -11,6 +11,7 @@
 #include "sim/config/readable.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
 
@@ -23,6 +24,30 @@ std::string confidence_interval_comment(const CostEstimate& cost) {
 }
 
 JsonValue cost_setting(double us) { return json_string(cost_text(us)); }
+
+/// The mean of a distribution must be above 0.
+JsonValue mean_cost_setting(double us) { return cost_setting(std::max(us, 0.001)); }
+
+/// A scanned row took 0.4% to 9% of a get on Redis and PostgreSQL, depending on its size.
+constexpr double kAssumedRowsPerGet = 50;
+
+void append_scan_service_times(const CalibratedCosts& costs, JsonMembers& service) {
+  const CalibratedWork& reads = costs.reads.request.known ? costs.reads : costs.writes;
+  const auto comment = [&](const CostEstimate& cost) {
+    return cost.known ? confidence_interval_comment(cost)
+                      : "derived from get: no scans were measured";
+  };
+  const double seek_us = costs.scan.known ? costs.scan.us : reads.request.us;
+  const double row_us = costs.scan.known ? costs.scan_row.us : seek_us / kAssumedRowsPerGet;
+  service.emplace_back("scan",
+                       with_comment(json_object({{"exponential", mean_cost_setting(seek_us)}}),
+                                    comment(costs.scan)));
+  service.emplace_back(
+      "multi_scan", with_comment(cost_setting(reads.record.known ? reads.record.us : seek_us),
+                                 reads.record.known ? "as multi_get"
+                                                    : "as scan: no batched reads were measured"));
+  service.emplace_back("scan_row", with_comment(cost_setting(row_us), comment(costs.scan_row)));
+}
 
 /// The config's `service`, with the confidence intervals as comments. Costs that the measurements
 /// do not separate are included in the per-request cost.
@@ -38,7 +63,7 @@ JsonValue calibrated_service_times(const CalibratedCosts& costs) {
     // Unmeasured reads get the service times of writes and vice versa, not database defaults.
     const bool measured = (reads ? costs.reads : costs.writes).request.known;
     const CalibratedWork& work = reads == measured ? costs.reads : costs.writes;
-    const JsonValue mean = cost_setting(work.request.us);
+    const JsonValue mean = mean_cost_setting(work.request.us);
     const JsonValue gamma =
         json_object({{"mean", mean}, {"cv", json_number(round_significant(work.cv, 3))}});
     service.emplace_back(request, with_comment(work.has_cv ? json_object({{"gamma", gamma}})
@@ -50,6 +75,7 @@ JsonValue calibrated_service_times(const CalibratedCosts& costs) {
       add("multi_" + request, work.record);
     add(reads ? "read_kib" : "write_kib", work.kib);
   }
+  append_scan_service_times(costs, service);
   return json_object(std::move(service));
 }
 
@@ -147,6 +173,8 @@ DataTable calibrated_costs_table(const CalibratedCosts& costs) {
   add("read request", costs.reads.request, "get");
   add("per further record read", costs.reads.record, "multi_get");
   add("per KiB read", costs.reads.kib, "read_kib");
+  add("seek of a scan", costs.scan, "scan");
+  add("per row scanned", costs.scan_row, "scan_row");
   add("write request", costs.writes.request, "put");
   add("per further record written", costs.writes.record, "multi_put");
   add("per KiB written", costs.writes.kib, "write_kib");
@@ -293,6 +321,14 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   doc.blank_line().text("Calibrated from " + describe_calibration_inputs(costs, choices.cores) +
                         ".");
   doc.blank_line().table(calibrated_costs_table(costs)).blank_line();
+  if (!costs.scan.known) {
+    doc.text(fmt::format(
+                 "No scans were measured, so their costs are derived: a seek costs one get, and so "
+                 "do {} rows. "
+                 "Lists decide between most designs; measure an operation \"scan\" at two lengths.",
+                 kAssumedRowsPerGet))
+        .blank_line();
+  }
   for (const std::string& warning : notes.warnings)
     doc.warning(warning, Verbosity::quiet).blank_line();
   doc.text(costs.held_out.empty()
@@ -310,7 +346,13 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   doc.summary(fmt::format("Wrote {}: one node with these costs", choices.config))
       .verbatim("  shardsim run " + quote_for_shell(choices.config))
       .verbatim("  shardsim capacity " + quote_for_shell(choices.config));
-  return doc;
+  JsonValue node = calibrated_node(costs, choices.cores, files);
+  // This problem assumes a cost of its own for appends.
+  if (choices.system == "analytics")
+    set_value(node, "/service/append", *value_at(node, "/service/put"));
+  return doc.append(write_fitted_problem(choices.config,
+                                         choices.system.empty() ? "kv_store" : choices.system,
+                                         {{"cluster", json_object({{"node", node}})}}));
 }
 
 }  // namespace shardsim

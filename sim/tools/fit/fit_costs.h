@@ -40,6 +40,7 @@ struct CostChoices {
   std::uint32_t cores{1};
   std::optional<Rate> rate{};  ///< overrides the highest rate that calibration used
   bool quiet{};                ///< skip the check run of the written config
+  std::string system{};        ///< whose design problem gets the costs; empty for kv_store
 };
 
 /// Calibrates request costs and writes a config of one node with them. Returns the costs with their

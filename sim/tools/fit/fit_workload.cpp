@@ -19,6 +19,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
@@ -223,6 +224,29 @@ std::string fitted_config_text(const FileProfile& facts, const SystemKind& syste
                    {"sweep", own.sweep}}));
 }
 
+/// Only what the file or the user has stated. Challenges need a constant rate, so it is the file's
+/// peak.
+JsonMembers settings_for_problem(const FileProfile& facts, const SystemKind& system,
+                                 FitChoices choices) {
+  choices.replay = false;
+  const SystemFit own = system_part_of_fit(facts, system, choices);
+  const FittedCluster cluster = cluster_for(system, choices);
+  const double rate = choices.rate  ? choices.rate->per_second
+                      : facts.times ? facts.times->busiest.rate()
+                                    : 0;
+  const bool describes_data = own.section.is_null();
+  const JsonValue workload = json_object(
+      {{"arrivals", rate > 0 ? json_object({{"rate", rate_setting(rate)}}) : JsonValue{}},
+       {"keys", describes_data ? fitted_keys(facts, choices.names) : JsonValue{}},
+       {"value_size", describes_data && facts.sizes ? json_of(facts.sizes->measured) : JsonValue{}},
+       {"mix", measured_operation_mix(facts, system)}});
+  return {
+      {"product", cluster.product_setting()},
+      {"cluster", choices.nodes != FitChoices{}.nodes ? cluster.cluster_section() : JsonValue{}},
+      {std::string{system.name}, own.section},
+      {"workload", workload.members.empty() ? JsonValue{} : workload}};
+}
+
 /// The utilization at 1 op/s; see SystemFit::sweep.
 double probe_utilization_per_op(const FileProfile& facts, const SystemKind& system,
                                 FitChoices choices, const Registries& registries) {
@@ -423,7 +447,9 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
   for (const std::string& assumption : own.assumptions) doc.value("Assumed", assumption);
   for (const std::string& warning : own.warnings)
     doc.blank_line().warning(warning, Verbosity::quiet);
-  return doc.append(written_config_summary(choices.config, *system, cluster, "compares designs"));
+  return doc.append(written_config_summary(choices.config, *system, cluster, "compares designs"))
+      .append(write_fitted_problem(choices.config, std::string{system->name},
+                                   settings_for_problem(facts, *system, choices)));
 }
 
 }  // namespace shardsim

@@ -2,7 +2,9 @@
 #include <array>
 #include <cmath>
 #include <cstddef>
+#include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "sim/tools/fit/calibration_steps.h"
@@ -133,11 +135,14 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakeu
     costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
   } else {
     squares = fit_mean_service_times(spans, wakeups_per_s, costs);
-    const CostEstimate& read = costs.reads.request;
-    const CostEstimate& write = costs.writes.request;
-    const bool distinct =
-        read.known && write.known &&
-        !(std::abs(read.us - write.us) < std::hypot(read.within_us, write.within_us));
+    const auto differs = [&](CostEstimate CalibratedWork::*term) {
+      const CostEstimate& read = costs.reads.*term;
+      const CostEstimate& write = costs.writes.*term;
+      return read.known && write.known &&
+             !(std::abs(read.us - write.us) < std::hypot(read.within_us, write.within_us));
+    };
+    const bool distinct = differs(&CalibratedWork::request) || differs(&CalibratedWork::record) ||
+                          differs(&CalibratedWork::kib);
     if (reads.requests > 0 && writes.requests > 0 && !distinct) {
       costs.reads = costs.writes = {};
       costs.wake = {};
@@ -148,6 +153,16 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakeu
   if (reads.requests == 0) costs.reads = {};
   if (writes.requests == 0) costs.writes = {};
   return squares;
+}
+
+/// Only then can background work be told from the cost of requests.
+bool has_operation_at_several_loads(const Spans& spans) {
+  constexpr double kMinLoadRatio = 1.2;
+  std::map<std::string, std::vector<double>> loads;
+  for (const MeasuredSpan& s : spans) loads[s.operation].push_back(span_utilization(s, 1));
+  return std::ranges::any_of(loads, [](const auto& own) {
+    return std::ranges::max(own.second) >= kMinLoadRatio * std::ranges::min(own.second);
+  });
 }
 
 }  // namespace
@@ -202,6 +217,10 @@ double erlang_wait_probability(double load, std::uint32_t cores) {
 }
 
 void calibrate_mean_costs(const Spans& spans, std::uint32_t cores, CalibratedCosts& costs) {
+  if (!has_operation_at_several_loads(spans)) {
+    fit_read_write_costs(spans, std::vector<double>(spans.size(), 0), costs);
+    return;
+  }
   std::vector<double> wakes;
   for (const MeasuredSpan& s : spans) {
     wakes.push_back(s.rate() * (1 - erlang_wait_probability(s.processor_s / s.seconds, cores)));

@@ -1,0 +1,29 @@
+#include "sim/tools/fit/fit_problem.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "sim/records/whole_file.h"
+#include "sim/tools/config/config_text.h"
+#include "sim/tools/config/find_configs.h"
+
+namespace shardsim {
+
+Document write_fitted_problem(const std::string& config, const std::string& system,
+                              JsonMembers settings) {
+  const std::string file =
+      std::filesystem::path{config}.replace_extension(".problem.json").string();
+  const std::string problem = built_in_config_to_extend(system, file);
+  std::error_code unknown;
+  if (problem.empty() || !is_built_in_config_of_problem(problem, read_config_text(problem)) ||
+      !std::filesystem::is_regular_file(std::filesystem::symlink_status(config, unknown)))
+    return {};
+  settings.emplace(settings.begin(), "extends", json_string(system));
+  write_atomically(file, format_config(json_object(std::move(settings))));
+  return Document{}.verbatim(
+      fmt::format("  shardsim run {}  # the scorecard of {}", quote_for_shell(file), system));
+}
+
+}  // namespace shardsim
