@@ -122,7 +122,7 @@ Process Clients::run_open_loop(Time stop_sending_at) {
   // stages.
   Request after{};
   bool more = draw_and_prefetch_request(after);
-  while (more && after.intended_start < stop_sending_at) {
+  while (more && after.intended_start < stop_sending_at && !is_stopped_) {
     const Request request = after;
     system_.prefetch(request, PrefetchStage::next);
     more = draw_and_prefetch_request(after);

@@ -197,6 +197,7 @@ class Clients {
   Simulation& simulation() { return simulation_; }
   /// Starts the clients; they send no new request at or after `stop_sending_at`.
   void start(Time stop_sending_at);
+  void stop_open_loop() { is_stopped_ = true; }
   ClientCounters counters() const;
   LoadCounters load_counters() { return view_struct_as_load_counters(counters_); }
   /// Enters all requests into `waits`. Call it before start().
@@ -259,6 +260,7 @@ class Clients {
 
   Simulation& simulation_;
   System& system_;
+  bool is_stopped_{};
   Workload& workload_;
   ClientConfig config_;
   RandomStream backoff_random_;

@@ -42,8 +42,9 @@ void describe_challenge_verdict(const ChallengeVerdict& verdict, MetricSink& sin
 void describe_challenge_requests(const ChallengeMetrics& run, MetricSink& sink) {
   sink.number("start_s", seconds(run.start), "Start of the challenge.");
   sink.number("window_start_s", seconds(run.window_start), "End of the time to adapt.");
-  sink.number("window_end_s", seconds(run.window_end),
-              "End of the window; earlier than planned if errors had already decided the run.");
+  sink.number(
+      "window_end_s", seconds(run.window_end),
+      "End of the window; earlier than planned if errors or overload had already decided the run.");
   sink.number("extra_s", seconds(run.extra_time),
               "Time simulated after the window, to see its requests end and to decide growth.");
   sink.integer("requests_before", run.requests_before,
@@ -95,6 +96,11 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.called("the share of the fullest node's space in use", "space used");
   sink.in_percent();
   sink.text("space", fullest_space_of(run).name, "That space: disk or memory.");
+  sink.number("scatter_utilization", run.scatter_utilization,
+              "The share of the nodes' CPU time that the seeks of scatter-gathers take. More nodes "
+              "do not lower it.");
+  sink.called("the CPU utilization by scatter-gathers", "scatter-gather CPU");
+  sink.in_percent();
 }
 
 std::vector<MeasuredBound> stored_challenge_bounds(const nlohmann::ordered_json& challenge) {

@@ -21,6 +21,7 @@ namespace shardsim {
 inline constexpr const char* kChallengeHolds = "/metrics/challenge/holds";  ///< 1 or 0
 inline constexpr const char* kChallengeErrorsBefore = "/metrics/challenge/error_before_fraction";
 inline constexpr const char* kChallengePeak = "/metrics/challenge/peak_utilization";
+inline constexpr const char* kScatterUtilization = "/metrics/challenge/scatter_utilization";
 inline constexpr const char* kFullestNodeBytes = "/metrics/challenge/fullest_node_bytes";
 
 /// The window's requests of one batch operation, which the run follows beyond the window.
@@ -47,6 +48,7 @@ struct ChallengeMetrics {
   Observations seen{};
   std::vector<BatchWork> batches{};
   double fullest_node_bytes{kUnknown};
+  double scatter_utilization{};
 };
 
 struct ChallengeVerdict {

@@ -16,6 +16,7 @@
 #include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/open_times.h"
+#include "sim/scenario/certain_overload.h"
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/stored_space.h"
 
@@ -112,6 +113,7 @@ Duration ChallengeWatch::time_to_next_look(Duration now) const {
 
 void ChallengeWatch::observe(RunProgress progress) {
   now_ = progress.simulated;
+  if (!is_overload_certain()) watch_for_certain_overload(*progress.cluster);
   if (is_growth_decided_ && next_batch_test_ == Duration::max()) return;
   progress.requests = requests_.started_since_window_start();
   growth_.observe(progress);
@@ -119,10 +121,23 @@ void ChallengeWatch::observe(RunProgress progress) {
   if (!is_growth_decided_ && now_ >= next_growth_test_) decide_growth();
 }
 
+void ChallengeWatch::watch_for_certain_overload(const Cluster& cluster) {
+  certain_overload_ = excess_of_request_memory(cluster);
+  // A design may still recover while it adapts, and work off a burst that fails no request.
+  const ChallengeRequests::Count count = requests_.in_window();
+  if (!is_overload_certain() && growth_.can_judge() &&
+      ratio(count.failed, count.started) > 10 * hopeless_error_rate_)
+    certain_overload_ = overload_of_all_queues(cluster);
+}
+
 void ChallengeWatch::close_window(const System& system, const SystemReport& report,
                                   std::string_view metrics) {
   run_.window_end = now_;
   run_.fullest_node_bytes = fullest_node_bytes(report);
+  const double cores =
+      static_cast<double>(scenario_.cluster.nodes) * scenario_.cluster.node.servers;
+  run_.scatter_utilization =
+      ratio(seconds(report.scatter_seeks), cores * seconds(now_ - scenario_.warmup));
   std::vector<std::string> bounded;
   for (const MeasuredBound& bound : run_.seen.bounds) bounded.push_back(bound.metric);
   numbers_ = parse_numeric_metrics(metrics, bounded);
@@ -235,7 +250,7 @@ void ChallengeWatch::count_errors(ChallengeMetrics& run, bool do_open_requests_f
     run.seen.operations.push_back({std::string{scenario_.operations()[i].name},
                                    static_cast<double>(own.started), static_cast<double>(errors)});
   }
-  if (is_hopeless()) {
+  if (is_hopeless() && !is_overload_certain()) {
     const ChallengeRequests::Count settled = requests_.settled(kStart + now_);
     run.requests = settled.started;
     run.errors = settled.failed;
@@ -270,7 +285,16 @@ ChallengeMetrics ChallengeWatch::measured() const {
   run.extra_time = now_ - run.window_end;
   run.requests_before = requests_.before_window().started;
   run.errors_before = requests_.before_window().failed;
-  count_errors(run, now_ >= end_of_load_ + kMaxWaitForRequests);
+  count_errors(run, is_overload_certain() || now_ >= end_of_load_ + kMaxWaitForRequests);
+  if (is_overload_certain()) {
+    // Too few requests have ended for an error rate or a latency.
+    run.seen = {.loss = run_.seen.loss,
+                .overload = certain_overload_,
+                .moved = run_.seen.moved,
+                .ideal_moved = run_.seen.ideal_moved,
+                .limits = run_.seen.limits};
+    if (run.peak_resource.empty()) run.peak_utilization = kUnknown;
+  }
   for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
     const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
     if (!own.latency || own.started == 0) continue;

@@ -34,8 +34,14 @@ class ChallengeWatch {
   void open_window(const System& system);
   Duration time_to_next_look(Duration now) const;
   void observe(RunProgress progress);
-  /// Whether errors have decided the run, so that the rest of the window can be skipped.
-  bool is_hopeless() const { return requests_.is_hopeless(kStart + now_, hopeless_error_rate_); }
+  /// Whether errors or overload have decided the run, so that the rest of the window can be
+  /// skipped.
+  bool is_hopeless() const {
+    return is_overload_certain() ? now_ > scenario_.warmup + Duration{1}
+                                 : requests_.is_hopeless(kStart + now_, hopeless_error_rate_);
+  }
+  /// Clients must then stop sending, even before the window.
+  bool is_overload_certain() const { return !certain_overload_.empty(); }
   /// `metrics` is the JSON text of the run's other metrics.
   void close_window(const System& system, const SystemReport& report, std::string_view metrics);
   bool needs_extra_time() const;
@@ -44,6 +50,7 @@ class ChallengeWatch {
  private:
   void count_losses(const System& system, const SystemReport& report);
   void raise_peak_utilization(const PerResource<double>& utilizations);
+  void watch_for_certain_overload(const Cluster& cluster);
   void watch_long_batches();
   bool has_open_batches() const;
   /// With `do_open_requests_fail`, the result if all open requests fail.
@@ -67,6 +74,7 @@ class ChallengeWatch {
   Duration next_batch_test_{Duration::max()};
   std::uint64_t open_batches_{};  ///< at the last test
   double hopeless_error_rate_{};
+  std::string certain_overload_;
 };
 
 }  // namespace shardsim

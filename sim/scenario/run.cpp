@@ -193,6 +193,7 @@ class ScenarioRun {
     simulation_.run_until(std::min(latest, now + challenge_->time_to_next_look(now - kStart)));
     RunProgress state = progress();
     challenge_->observe(state);
+    if (challenge_->is_overload_certain()) clients_.stop_open_loop();
     state.duration = std::max(state.duration, state.simulated);
     if (options_.progress) options_.progress(state);
   }

@@ -13,6 +13,13 @@ namespace {
 /// Bounds the cost of a scan while a replica is down, and thus lacks every new write.
 constexpr std::size_t kMaxProbesPerKey = 16;
 
+std::span<const ScanFreshness::Probes::Asked> probes_at_node(const ScanFreshness::Probes& probes,
+                                                             NodeId node) {
+  constexpr auto kNode = &ScanFreshness::Probes::Asked::node;
+  return {std::ranges::lower_bound(probes.by_node, node.value, {}, kNode),
+          std::ranges::upper_bound(probes.by_node, node.value, {}, kNode)};
+}
+
 }  // namespace
 
 ScanFreshness::ScanFreshness(Shards& shards, Replication& replication, ScanPlanner& planner)
@@ -64,7 +71,20 @@ bool ScanFreshness::lags_on_any(const Key& key, const ReplicaSet& nodes) {
 // The probes of a scan.
 
 void ScanFreshness::begin(const ReadQuery& query, std::span<const KeyRead> keys,
-                          std::uint64_t random_bits, FrameVector<Probe>& probes) {
+                          std::uint64_t random_bits, Probes& probes) {
+  add_probes(query, keys, random_bits, probes.all);
+  for (std::uint32_t p = 0; p < probes.all.size(); ++p) {
+    const ReplicaSet& asked = probes.all[p].asked;
+    for (std::uint32_t r = 0; r < asked.size(); ++r)
+      probes.by_node.push_back({asked[r].value, p, r});
+  }
+  std::ranges::sort(probes.by_node, {}, [](const Probes::Asked& a) {
+    return std::pair{a.node, a.probe};
+  });
+}
+
+void ScanFreshness::add_probes(const ReadQuery& query, std::span<const KeyRead> keys,
+                               std::uint64_t random_bits, FrameVector<Probe>& probes) {
   if (!may_be_stale_) return;
   if (query.sought_record) return add_probe(*query.sought_record, 0, probes);
   if (query.keys_are_records) {
@@ -106,25 +126,21 @@ void ScanFreshness::add_probe(const Key& key, std::uint32_t result, FrameVector<
                     .asked = asked});
 }
 
-void ScanFreshness::record_read_at(NodeId node, std::span<Probe> probes) {
-  for (Probe& probe : probes) {
-    for (std::size_t i = 0; i < probe.asked.size(); ++i) {
-      if (probe.asked[i] != node) continue;
-      const Version version = replication_.version_read_at(probe.key, node);
-      // A log prunes a record once all replicas have it.
-      const bool is_pruned = shards_.versions().find(probe.key) == Versions::kAbsent;
-      probe.read[i] = is_pruned ? probe.expected : version;
-    }
+void ScanFreshness::record_read_at(NodeId node, Probes& probes) {
+  for (const Probes::Asked& asked : probes_at_node(probes, node)) {
+    Probe& probe = probes.all[asked.probe];
+    const Version version = replication_.version_read_at(probe.key, node);
+    // A log prunes a record once all replicas have it.
+    const bool is_pruned = shards_.versions().find(probe.key) == Versions::kAbsent;
+    probe.read[asked.replica] = is_pruned ? probe.expected : version;
   }
 }
 
-void ScanFreshness::record_reply_from(NodeId node, std::span<Probe> probes) {
-  for (Probe& probe : probes) {
-    for (std::size_t i = 0; i < probe.asked.size(); ++i) {
-      if (probe.asked[i] != node) continue;
-      probe.returned = std::max(probe.returned, probe.read[i]);
-      probe.has_reply = true;
-    }
+void ScanFreshness::record_reply_from(NodeId node, Probes& probes) {
+  for (const Probes::Asked& asked : probes_at_node(probes, node)) {
+    Probe& probe = probes.all[asked.probe];
+    probe.returned = std::max(probe.returned, probe.read[asked.replica]);
+    probe.has_reply = true;
   }
 }
 
@@ -137,15 +153,16 @@ Duration ScanFreshness::staleness_of(const Probe& probe) {
   return std::max(1ns, shards_.simulation().now() - missed);
 }
 
-Duration ScanFreshness::count_stale_results(std::span<Probe> probes, ClientView& counts) {
+Duration ScanFreshness::count_stale_results(Probes& probes, ClientView& counts) {
+  probes.by_node.clear();  // later replies do not count
   // The order of ties does not change their maximum.
-  std::ranges::sort(probes, {}, &Probe::result);
+  std::ranges::sort(probes.all, {}, &Probe::result);
   Duration greatest{};
-  for (std::size_t i = 0; i < probes.size();) {
+  for (std::size_t i = 0; i < probes.all.size();) {
     Duration staleness{};
-    for (const std::uint32_t result = probes[i].result;
-         i < probes.size() && probes[i].result == result; ++i)
-      staleness = std::max(staleness, staleness_of(probes[i]));
+    for (const std::uint32_t result = probes.all[i].result;
+         i < probes.all.size() && probes.all[i].result == result; ++i)
+      staleness = std::max(staleness, staleness_of(probes.all[i]));
     counts.stale_reads += staleness > 0ns ? 1 : 0;
     counts.staleness += staleness;
     greatest = std::max(greatest, staleness);

@@ -34,6 +34,18 @@ class ScanFreshness final : private AcknowledgmentListener {
     bool has_reply{};
   };
 
+  /// The probes of one scan, with an index, since it may have thousands of subrequests.
+  struct Probes {
+    explicit Probes(FramePool& pool) : all(pool), by_node(pool) {}
+    struct Asked {
+      std::uint32_t node{};
+      std::uint32_t probe{};
+      std::uint32_t replica{};  ///< its index in Probe::asked
+    };
+    FrameVector<Probe> all;
+    FrameVector<Asked> by_node;  ///< sorted
+  };
+
   ScanFreshness(Shards& shards, Replication& replication, ScanPlanner& planner);
 
   /// An empty replica can make even overlapping quorums stale.
@@ -41,11 +53,11 @@ class ScanFreshness final : private AcknowledgmentListener {
 
   /// Fills the empty `probes` for the read that the planner has just assigned.
   void begin(const ReadQuery& query, std::span<const KeyRead> keys, std::uint64_t random_bits,
-             FrameVector<Probe>& probes);
-  void record_read_at(NodeId node, std::span<Probe> probes);
-  static void record_reply_from(NodeId node, std::span<Probe> probes);
+             Probes& probes);
+  void record_read_at(NodeId node, Probes& probes);
+  static void record_reply_from(NodeId node, Probes& probes);
   /// Adds the stale results of a completed scan to `counts`, and returns the greatest staleness.
-  Duration count_stale_results(std::span<Probe> probes, ClientView& counts);
+  Duration count_stale_results(Probes& probes, ClientView& counts);
 
  private:
   struct Lagging {
@@ -58,6 +70,8 @@ class ScanFreshness final : private AcknowledgmentListener {
   void drop_replicated_records();
   /// Whether one of `nodes` would return less than the record's last acknowledged write.
   bool lags_on_any(const Key& key, const ReplicaSet& nodes);
+  void add_probes(const ReadQuery& query, std::span<const KeyRead> keys, std::uint64_t random_bits,
+                  FrameVector<Probe>& probes);
   void add_probe(const Key& key, std::uint32_t result, FrameVector<Probe>& probes);
   Duration staleness_of(const Probe& probe);
 

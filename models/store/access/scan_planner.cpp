@@ -173,6 +173,9 @@ ReadTargets::Status ScanPlanner::assign_scatter_gather() {
   } else if (loads_all_nodes_equally()) {
     assign_equally_to_live_nodes();
     return kTargetsReady;
+  } else if (reads_only_best_replica()) {
+    assign_to_best_replicas();
+    return kTargetsReady;
   }
   return assign_equal_parts(layout_.replica_sets());
 }
@@ -236,6 +239,44 @@ void ScanPlanner::assign_equally_to_live_nodes() {
     }
     quorums_->end_quorum(std::min(need, members));  // a sloppy quorum may have fewer replicas
   }
+}
+
+/// Takes the size of a quorum from targets_.
+bool ScanPlanner::reads_only_best_replica() const {
+  const ReplicationConfig& config = shards_.config().replication;
+  const Cluster& cluster = shards_.cluster();
+  return config.is_leaderless() && config.read_from != ReadFrom::all &&
+         config.nodes_per_shard() == 1 &&
+         (config.read_level == QuorumLevel::count || cluster.config().topology.regions == 1) &&
+         targets_.quorums.front().need == 1 && origin_.choice->compares_all_replicas() &&
+         cluster.all_nodes_reachable();
+}
+
+/// The plan of assign_equal_parts() for all replica sets, with one score and one quorum per node
+/// instead of per set.
+void ScanPlanner::assign_to_best_replicas() {
+  scores_.resize(shards_.cluster().size());
+  for (std::uint32_t n = 0; n < scores_.size(); ++n)
+    scores_[n] = origin_.choice->score_at_node(origin_.coordinator, NodeId{n}, *origin_.views);
+  const std::span<const Located> sets = layout_.replica_sets();
+  Part part{.seek = ++last_seek_};
+  for (std::size_t s = 0; s < sets.size(); ++s) {
+    const ReplicaSet& replicas = sets[s].replicas;
+    std::size_t at =
+        uniform_int_below(mix64(origin_.random_bits, sets[s].partition.value), replicas.size());
+    NodeId best = replicas[at];
+    for (std::size_t i = 1; i < replicas.size(); ++i) {
+      at = at + 1 == replicas.size() ? 0 : at + 1;
+      if (scores_[replicas[at].index()] < scores_[best.index()]) best = replicas[at];
+    }
+    part.rows = rows_in_share(query_->rows, s, sets.size());
+    if (part.rows > 0 || first_of_node_[best.index()] == 0) add_to_subrequest(best, part);
+  }
+  for (std::uint32_t subrequest = 0; subrequest < subrequests_.size(); ++subrequest) {
+    quorums_->add_member(subrequest);
+    quorums_->end_quorum(1);
+  }
+  mean_replicas_asked_ = 1;
 }
 
 ReadTargets::Status ScanPlanner::find_targets(const Located& location, const Key& key) {

@@ -87,6 +87,8 @@ class ScanPlanner {
   ReadTargets::Status assign_equal_parts(std::span<const Located> locations);
   bool loads_all_nodes_equally() const;
   void assign_equally_to_live_nodes();
+  bool reads_only_best_replica() const;
+  void assign_to_best_replicas();
   ReadTargets::Status assign_part(const Part& part);
   /// Sets ReadTargets::quorums in targets_.
   ReadTargets::Status find_targets(const Located& location, const Key& key);
@@ -114,6 +116,7 @@ class ScanPlanner {
   std::vector<std::uint32_t> first_of_node_;  ///< as Subrequest::next_of_node
   std::size_t replicas_asked_{};              ///< summed over the assigned parts
   double mean_replicas_asked_{};
+  std::vector<double> scores_;  ///< by node; scratch buffer
 };
 
 }  // namespace shardsim

@@ -44,7 +44,7 @@ struct Scans::Scan {
   FrameVector<KeyRead> keys;
   FrameVector<Interval> intervals;
   ScanQuorums quorums;
-  FrameVector<ScanFreshness::Probe> probes;
+  ScanFreshness::Probes probes;
   std::optional<Reply> first_reply;
   std::uint64_t result_rows{};
   std::int64_t results{};
@@ -119,6 +119,12 @@ Task<Reply> Scans::read(CoordinatedRequest coordinated, ReadQuery query) {
   const Time sent = simulation_.now();
   const Duration confirmation = std::max(planner_.targets().not_before, sent) - sent;
   freshness_.begin(query, scan->keys, origin.random_bits, scan->probes);
+  if (planner_.parts().empty()) {
+    shards_.work_counters().scatter_seeks +=
+        std::ssize(planner_.subrequests()) *
+        costs_.mean_batch_service_time(query.is_point_read ? costs_.get : costs_.scan,
+                                       static_cast<double>(query.seeks));
+  }
   Join<Reply> outcome{simulation_, 1};
   send_subrequests(coordinated, query, scan, outcome);
   if (const Joined how = co_await outcome.first(); how != Joined::reached)
@@ -131,7 +137,7 @@ Task<Reply> Scans::read(CoordinatedRequest coordinated, ReadQuery query) {
   reply.parts.queue += sent - began;
   reply.partitions_touched = partitions;
   if (simulation_.history() != nullptr) [[unlikely]]
-    report_scan_to_history(shards_, sent, scan->results, scan->probes);
+    report_scan_to_history(shards_, sent, scan->results, scan->probes.all);
   reply.stale = freshness_.count_stale_results(scan->probes, table_.read_counts_);
   table_.read_counts_.reads += scan->results;
   const Bytes result = size_of_rows(scan->result_rows, query.row_size);

@@ -203,6 +203,7 @@ void Table::report(SystemReport& report) const {
   report.bytes_read += work.read;
   Mitigations::apply_client_view_corrections(report, read_counts_);
   report.bytes_fetched += work.fetched;
+  report.scatter_seeks += work.scatter_seeks;
   report.unplaced_work += work.unplaced;
   report.unplaced_requests += work.scan_parts;
   const ReplicationConfig& replication = shards_.config().replication;

@@ -54,6 +54,8 @@ bool ReplicaChoice::needs_observed_latencies(std::size_t strategy_index) {
   return kRanks[strategy_index].watches_latencies;
 }
 
+bool ReplicaChoice::compares_all_replicas() const { return kRanks[strategy_].compared == kAll; }
+
 double ReplicaChoice::score_at_node(NodeId self, NodeId replica, const NodeViews& views) const {
   const ReplicaRank& rank = kRanks[strategy_];
   if (rank.watches) return rank.score(views.node_stats_seen_by(self.index(), replica), 0ns);

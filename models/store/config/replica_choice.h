@@ -65,6 +65,11 @@ class ReplicaChoice {
   NodeId choose_preferred_replica(NodeId self, const ReplicaSet& candidates, RandomBits bits,
                                   const NodeViews& views) const;
 
+  /// Lower is better.
+  double score_at_node(NodeId self, NodeId replica, const NodeViews& views) const;
+  /// Whether the lowest score of all candidates wins, and on a tie the first from a random start.
+  bool compares_all_replicas() const;
+
   using Places SHARDSIM_ALIAS_OF(Indices);
   SHARDSIM_ALIAS(static bool watches(std::size_t strategy), needs_node_load_estimates(strategy))
   SHARDSIM_ALIAS(bool informed() const, compares_replica_scores())
@@ -80,7 +85,6 @@ class ReplicaChoice {
   template <class Score>
   std::size_t pick_lowest_score(std::size_t candidate_count, RandomBits bits,
                                 const Score& score) const;
-  double score_at_node(NodeId self, NodeId replica, const NodeViews& views) const;
 
   std::size_t strategy_;
   const Cluster& cluster_;

@@ -59,6 +59,7 @@ struct TableWork {
   std::uint64_t led_reads{};   ///< reads that leaders served
   /// CPU time of coordination: [1] for reads, [0] for writes.
   std::array<Duration, 2> routed{};
+  Duration scatter_seeks{};  ///< see SystemReport
 };
 
 /// An array of counters indexed by id. Increments are buffered and applied in batches, or on read,
