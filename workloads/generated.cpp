@@ -32,6 +32,14 @@ double effective_popularity_drift(const KeysConfig& config) {
   return drifts ? config.drift : 0;
 }
 
+/// A run of seconds shows neither the mean of a day nor how rare its peaks are.
+Rate lasting_rate_of(const ArrivalsConfig& arrivals) {
+  for (const RateStep& step : arrivals.steps.steps) {
+    if (step.rate.per_second > 0) return step.rate;
+  }
+  return arrivals.rate;
+}
+
 WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadInput& input,
                                   const Popularity& own_popularity) {
   const GeneratedConfig& normal =
@@ -40,10 +48,14 @@ WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadI
                           .size = config.history.size,
                           .follows_skew = config.history.follows_skew};
   const bool is_closed = normal.arrivals.process == ArrivalProcess::closed_loop;
-  const double rate = is_closed ? 0 : mean_rate(normal.arrivals, input.duration).per_second;
+  const double rate = is_closed ? 0
+                      : history.follows_skew
+                          ? lasting_rate_of(normal.arrivals).per_second
+                          : mean_rate(normal.arrivals, input.duration).per_second;
   for (double& per_s : history.per_s) per_s *= rate;
-  // Drift gives each key its turn.
-  if (history.follows_skew && effective_popularity_drift(normal.keys) == 0)
+  // Skew does not last if drift replaces the popular keys within a day.
+  constexpr double kMinutesPerDay = 1440;
+  if (history.follows_skew && effective_popularity_drift(normal.keys) * kMinutesPerDay < 1)
     history.popularity =
         &normal == &config ? own_popularity : make_key_draw(normal.keys, input.seed)->popularity();
   return history;

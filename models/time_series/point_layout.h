@@ -110,15 +110,22 @@ class PointsAtStart final : public Keys {
         config_(config),
         windows_(config.is_partitioned_by_window()
                      ? static_cast<std::uint64_t>(config.retained_window_count())
-                     : 1) {}
+                     : 1) {
+    // Salts and skew can divide the data of a few devices only if it has many records.
+    constexpr double kMinRecords = 10'000;
+    if (history_.follows_skew() && bytes_of_history())
+      pieces_ = std::ceil(kMinRecords / std::max(count(), 1.0));
+  }
 
-  double count() const override { return devices_.key_count() * static_cast<double>(windows_); }
+  double count() const override {
+    return devices_.key_count() * static_cast<double>(windows_) * pieces_;
+  }
   std::optional<Key> key(std::uint64_t key_index) const override {
     const RecordHistory::Owner owner = history_.owner_of(key_index, count());
     const std::optional<Key> device = devices_.key(owner.rank);
     if (!device) return {};
     // The stride of a sample would miss some windows and salts of a large device.
-    const bool is_skewed = history_.is_skewed();
+    const bool is_skewed = history_.is_skewed() || pieces_ > 1;
     const std::uint64_t bits = is_skewed ? hash_integer(key_index) : key_index;
     const Key record = layout_.key(*device, newest_ - static_cast<std::int64_t>(bits % windows_),
                                    is_skewed ? bits >> 32 : bits);
@@ -162,7 +169,7 @@ class PointsAtStart final : public Keys {
   /// Opens the next window and drops the oldest. Returns one record key per new partition key.
   std::vector<Key> open_next_time_window() { return routing_keys_of_window(++newest_); }
   double partition_keys() const override {
-    return layout_.is_partitioned_by_window_only() ? 0 : count();
+    return layout_.is_partitioned_by_window_only() ? 0 : count() / pieces_;
   }
   /// The mean size of a record on disk.
   Bytes record_size() const {
@@ -184,7 +191,7 @@ class PointsAtStart final : public Keys {
         layout_.is_partitioned_by_window_only()
             ? std::max(1.0 / config_.salts, history_.is_skewed() ? history_.share_of_rank(0) : 0)
             : history_.largest_share(0, UINT64_MAX, config_.salts);
-    return share * devices_.key_count() * static_cast<double>(record_size().count);
+    return share * devices_.key_count() * pieces_ * static_cast<double>(record_size().count);
   }
 
   SHARDSIM_ALIAS(std::vector<Key> open_window(), open_next_time_window())
@@ -210,6 +217,7 @@ class PointsAtStart final : public Keys {
   const PointLayout& layout_;
   const TimeSeriesConfig& config_;
   std::uint64_t windows_;
+  double pieces_{1};  ///< records per device and window
   /// Index of the newest time window; stays 0 unless windows are created during the run.
   std::int64_t newest_{};
 };

@@ -102,6 +102,8 @@ struct VideoConfig {
   bool has_index_table(VideosBy by) const {
     return by != partition_by && has_table_partitioned_by(by);
   }
+  /// The kind of index on `by`, which must not be VideosBy::video.
+  VideoIndex index_kind(VideosBy by) const;
   /// Whether the index on this property is updated asynchronously.
   bool is_index_asynchronous(VideosBy by) const {
     return by != partition_by && index_kind(by) == VideoIndex::later;
@@ -127,8 +129,6 @@ struct VideoConfig {
   SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(), candidate_mitigations())
 
  private:
-  /// The kind of index on `by`, which must not be VideosBy::video.
-  VideoIndex index_kind(VideosBy by) const;
   void describe_partition_settings(Fields& settings);
   void describe_list_settings(Fields& settings);
   void report_unused_settings(Objections& problems) const;

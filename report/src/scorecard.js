@@ -50,6 +50,13 @@ export const scorecardTable = (card) => ({
   rows: card.challenges.map((name, i) => [name, ...card.designs.map(({ cells }) => signedText(cells[i]))]),
 });
 
+/** Latency, imbalance, storage and moves of each design; no table for an older result. @param {Scorecard} card @returns {Table[]} */
+export function measurementTables(card) {
+  const rows = (card.designs[0].measurements ?? []).map(({ label }, i) => [label, ...card.designs.map((d) => d.measurements?.[i].text ?? '')]);
+  const columns = [{ title: 'measurement' }, ...card.designs.map(({ name }) => ({ title: name }))];
+  return rows.length > 0 ? [{ caption: withConditions('Measurements', card), columns, rows, note: card.measurements_legend }] : [];
+}
+
 /** The full reason of each failed cell; no table if there is none. @param {Scorecard} card @returns {Table[]} */
 export function failureTables(card) {
   const rows = card.designs.flatMap(({ name, cells }) =>

@@ -3,7 +3,7 @@ import { figureElement } from './drawing.js';
 import { element } from './element.js';
 import { aboutFigure, figuresOf } from './figures.js';
 import { recordOf, resultsTable } from './record.js';
-import { failureTables } from './scorecard.js';
+import { failureTables, measurementTables } from './scorecard.js';
 import { scorecardElement } from './scorecard_element.js';
 import { limitsElement, shardingElement, todayElement } from './sharding.js';
 import { hasSliders, slidersOf } from './sliders.js';
@@ -117,6 +117,7 @@ export function sectionElement(section, { heading, brief = false }) {
   // On the page, a scorecard is a table of buttons instead of its figure.
   const cards = section.scorecards ?? [];
   const scorecards = all.filter((f) => f.isScorecard).map((f, i) => scorecardElement(section, cards[i], f));
+  const measurements = cards.flatMap(measurementTables).flatMap(tableWithNote);
   const failures = cards.flatMap(failureTables).flatMap(tableWithNote);
   const figures = figureElements(all.filter((f) => !f.isScorecard), section);
   const opening = record.charts.filter((f) => !f.isScorecard).length;
@@ -128,6 +129,7 @@ export function sectionElement(section, { heading, brief = false }) {
   const areRelated = section.points.some((p) => p.placed); // drawings of placements explain each other
   const foldTitle = cards.length > 0 ? 'All designs in each challenge' : brief && !areRelated && 'More charts';
   const details = [
+    measurements.length > 0 && folded('Latency, imbalance, storage and moves', [], measurements),
     failures.length > 0 && folded('Why designs fail', [], failures),
     shardingElement(section),
     !brief && limitsElement(section),

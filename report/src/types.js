@@ -28,9 +28,9 @@
  * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'skipped' | 'no_result', text: string, reason: string,
  *   point?: number, file?: string, seed?: number, seeds?: number, failed_seeds?: number, utilization?: number | null,
  *   resource?: string, errors?: number | null, errors_before?: number | null, values?: string }} ScorecardCell
- * @typedef {{ name: string, limiting_challenge: string, cells: ScorecardCell[] }} ScoredDesign
+ * @typedef {{ name: string, limiting_challenge: string, cells: ScorecardCell[], measurements?: { label: string, text: string }[] }} ScoredDesign
  * @typedef {{ title: string, challenges: string[], designs: ScoredDesign[], result: string, recommended: string | null,
- *   closest: string | null, verdict: string[], price: string, legend: string }} Scorecard
+ *   closest: string | null, verdict: string[], price: string, legend: string, measurements_legend?: string }} Scorecard
  */
 
 /**

@@ -238,7 +238,8 @@ void ClusterConfig::apply_product_timeouts(const ProductBehavior& behavior) {
 }
 
 void ClusterConfig::describe(Fields& f) {
-  f.role(SettingRole::hardware, {"nodes", "shards", "topology", "classes", "network", "routers"});
+  f.role(SettingRole::hardware,
+         {"nodes", "shards", "topology", "classes", "network", "routers", "prices"});
   f.role(SettingRole::design, {"detector", "failure_detection", "heartbeat", "phi", "autoscaling"});
   f.field("nodes", nodes, "Initial number of nodes.", {1, 1'000'000});
   f.field("topology", topology, "Regions, zones and racks of the cluster.");
@@ -246,6 +247,23 @@ void ClusterConfig::describe(Fields& f) {
   f.field("node", node, "Cores, queue, service times and storage of each node.");
   f.field("classes", classes, "Groups of nodes that override the common node settings.");
   f.field("network", network, "Network latency, bandwidth and message loss.");
+  f.object(
+      "prices",
+      "Prices per machine and month, in any currency, by which `capacity` ranks cluster sizes.",
+      [this](Fields& inner) {
+        inner.field("node", prices.node,
+                    "Price of a node. Unset: sizes are ranked by their total cores.",
+                    {0, 1e12, true});
+        inner.field("cache", prices.cache,
+                    "Price of a cache machine. Unset: that of a node, in proportion to the cores.",
+                    {0, 1e12});
+        inner.field("router", prices.router,
+                    "Price of a router. Unset: that of a node, in proportion to the cores.",
+                    {0, 1e12});
+        if (prices.node) return;
+        for (const char* name : {"cache", "router"})
+          inner.without_effect(name, "nodes have no price (./node)");
+      });
   f.optional_object("routers", routers.is_described,
                     "A router tier between clients and nodes, such as mongos or vtgate.",
                     [this](Fields& inner) { inner.add(routers); });

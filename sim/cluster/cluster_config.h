@@ -189,6 +189,12 @@ struct ClusterConfig {
   RoutersConfig routers{};
   const DatabaseProduct* product{
       &database_products().front()};  ///< the scenario's product; never null
+  /// Per machine and month. Only `capacity` uses them.
+  struct Prices {
+    std::optional<double> node{};
+    std::optional<double> cache{};
+    std::optional<double> router{};
+  } prices{};
   void describe(Fields& f);
   /// Takes the product's failure detection time, unless the config sets its own.
   void apply_product_timeouts(const ProductBehavior& behavior);

@@ -31,6 +31,9 @@ void describe_move_time(std::string_view name, const RebalanceOperation& operati
               "From its start to its end; infinite if it waits for a node that is down.", kLatency);
   const std::string title = fmt::format("{} time", name);
   sink.called("the " + title, title, title);
+  sink.number("moved_over_all", operation.keys_moved_fraction,
+              "The share of the stored data that it plans to move.");
+  sink.in_percent();
   sink.integer("estimated", operation.finished ? 0 : 1,
                "1 if it outlasts the run, so that time_s is an estimate.");
   sink.number("throttle_bytes",

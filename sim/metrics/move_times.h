@@ -31,6 +31,8 @@ inline constexpr auto kTimedMoves = std::to_array<TimedMove>({
     {"rebuild", "/metrics/rebalance/rebuild/time_s"},
 });
 
+inline constexpr const char* kJoinMovedShare = "/metrics/rebalance/join/moved_over_all";
+
 /// "4MB/s into a node (receive_throttle)"; empty if none binds. `value_of` gives NaN for a missing
 /// metric.
 std::string binding_throttle_text(const TimedMove& move,

@@ -44,7 +44,7 @@ void Scenario::create_system_model() {
 void Scenario::declare_section_roles(Fields& f) {
   f.role(SettingRole::design, {"system", "product", "store", "clients"});
   f.role(SettingRole::workload, {"workload", "duration", "warmup", "seed", "lab"});
-  f.role(SettingRole::fault, {"events", "faults", "challenge"});
+  f.role(SettingRole::fault, {"events", "faults", "challenge", "challenges", "strengths"});
   f.role(SettingRole::output, {"name", "question", "accept", "detail", "sample_above", "metrics"});
 }
 

@@ -9,6 +9,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
+#include "sim/config/text.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/scenario/run.h"
 
@@ -27,6 +28,19 @@ Bytes available_space_of(std::size_t node, Limit which, const ClusterConfig& clu
   if (which == Limit::memory_size) return common.is_limited_by_memory() ? common.memory : Bytes{};
   const Bytes own = cluster.class_of_node(node).disk;
   return own.count > 0 ? own : common.disk_size;
+}
+
+SystemReport report_at_start(const Scenario& scenario) {
+  const auto build_workload = [&] { return build_scenario_workload(scenario); };
+  const std::unique_ptr<Workload> workload = build_workload();
+  Simulation simulation;
+  Cluster cluster{simulation, scenario.cluster, scenario.seed};
+  const std::unique_ptr<System> system = scenario.system_model().build(
+      {simulation, cluster, *workload, scenario.seed, true, build_workload});
+  system->start();
+  SystemReport report;
+  system->report(report);
+  return report;
 }
 
 }  // namespace
@@ -58,19 +72,21 @@ std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemRepo
   return usage;
 }
 
+double initial_fullest_node_bytes(const Scenario& scenario) {
+  return fullest_node_bytes(report_at_start(scenario));
+}
+
 std::vector<Problem> space_warnings(const Scenario& scenario) {
   if (!has_limited_space(scenario.cluster)) return {};
-  const auto build_workload = [&] { return build_scenario_workload(scenario); };
-  const std::unique_ptr<Workload> workload = build_workload();
-  Simulation simulation;
-  Cluster cluster{simulation, scenario.cluster, scenario.seed};
-  const std::unique_ptr<System> system = scenario.system_model().build(
-      {simulation, cluster, *workload, scenario.seed, true, build_workload});
-  system->start();
-  SystemReport report;
-  system->report(report);
   std::vector<Problem> warnings;
-  for (const LimitUse& use : space_usage(scenario.cluster, report)) {
+  if (const auto workload = build_scenario_workload(scenario);
+      workload->closed_loop_clients() > 0 && workload->history().size.count == 0 &&
+      is_listed(scenario.system().name, "feed analytics orders")) {
+    warnings.push_back({Problem::Kind::warning, "/workload/arrivals",
+                        "closed-loop clients have no rate, so a retention adds no stored data",
+                        "set data_size"});
+  }
+  for (const LimitUse& use : space_usage(scenario.cluster, report_at_start(scenario))) {
     for (const FailedCheck& failed : failed_checks({.limits = {use}})) {
       warnings.push_back(
           {Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space), failed.reason,

@@ -23,6 +23,9 @@ double fullest_node_bytes(const SystemReport& report);
 /// For each of these limits, the node that uses the largest share of it.
 std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemReport& report);
 
+/// Builds the system to find the most data on any node at its start.
+double initial_fullest_node_bytes(const Scenario& scenario);
+
 /// Builds the system, and warns if its initial data does not fit.
 std::vector<Problem> space_warnings(const Scenario& scenario);
 

@@ -20,14 +20,13 @@ const char* remedy_for_exceeded_limit(Limit which) {
     case Limit::recommended_partition_size:
       return "add a column or a time bucket to the partition key";
     case Limit::recommended_node_size:
+    case Limit::disk_size:
+    case Limit::memory_size:
       return "use more nodes";
     case Limit::key_reads:
       return "cache the key, or use a finer partition key";
     case Limit::key_writes:
       break;
-    case Limit::disk_size:
-    case Limit::memory_size:
-      return 0;  // limits of a machine; see stored_space.h
   }
   return "salt the key, or use a finer partition key";
 }

@@ -28,7 +28,10 @@ std::vector<ConfigWarning> warnings_for_search(const ConfigFile& config,
     std::vector<ConfigWarning> warnings =
         config_warnings(config, estimates, PilotGoal::detect_saturation);
     std::erase_if(warnings, [&](const ConfigWarning& w) {
-      return predicts_lasting_overload(w) || std::ranges::count(searched, w.setting) > 0;
+      const bool is_sized_away = std::ranges::count(searched, "/cluster/nodes") > 0 &&
+                                 w.instead.find("--fewest-nodes") != std::string::npos;
+      return is_sized_away || predicts_lasting_overload(w) ||
+             std::ranges::count(searched, w.setting) > 0;
     });
     return warnings;
   } catch (const UsageError&) {  // a search does not make the configured run, and checks its own

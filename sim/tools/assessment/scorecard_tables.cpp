@@ -14,6 +14,7 @@
 #include "sim/tools/assessment/cell_details.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/text_grid.h"
+#include "sim/tools/ranking/design_measurements.h"
 #include "sim/tools/ranking/scorecard_text.h"
 
 namespace shardsim {
@@ -29,7 +30,8 @@ class ScorecardTables {
   ScorecardTables(const Ranking& ranking, const Scorecard& card)
       : r_(ranking), card_(card), text_(ranking, card) {}
 
-  Document outcomes() const {
+  /// Exports always have the whole table.
+  Document outcomes(bool shows_cells) const {
     TextGrid shown = grid(text_.title(), [&](const ScorecardCell& c) { return terminal_cell(c); });
     TextGrid exported = grid(corner(r_.metric), [&](const ScorecardCell& cell) {
       GridCell plain{text_.cell_text(cell)};
@@ -45,7 +47,31 @@ class ScorecardTables {
           {std::string{text_.standing(d)}, is_recommended ? Ink::green : Ink::bold});
       exported.back().push_back({outcome(d)});
     }
-    return document(std::move(shown), exported);
+    for (const MeasurementRow& row : design_measurements(r_, card_)) {
+      exported.push_back({{row.label}});
+      for (const ScorecardMeasurement& m : row.designs) {
+        GridCell& cell = exported.back().emplace_back(
+            GridCell{m.text, Ink::plain, std::isinf(m.value) ? "inf" : m.text});
+        std::erase(cell.narrow_text, ' ');
+      }
+      shown.push_back(exported.back());
+    }
+    return document(shows_cells ? std::move(shown) : TextGrid{}, exported);
+  }
+
+  /// Adds a row with each design's worst cell, and the columns that `rows` lacks.
+  void add_overview_row(TextGrid& rows) const {
+    rows.push_back({{text_.title()}});
+    for (std::size_t d = 0; d < card_.designs.size(); ++d) {
+      const auto column =
+          std::ranges::find(rows[0], text_.name(d), &GridCell::text) - rows[0].begin();
+      if (column == std::ssize(rows[0])) rows[0].push_back({text_.name(d), Ink::bold});
+      for (std::vector<GridCell>& row : rows) row.resize(rows[0].size(), {"-"});
+      GridCell& cell = rows.back().begin()[column];
+      cell = terminal_cell(card_.designs[d].cells[card_.designs[d].limiting].for_headroom());
+      if (card_.result == Scorecard::Result::recommended && d == card_.chosen)
+        cell.ink = Ink::green;
+    }
   }
 
   Document values_of(const std::string& metric) const {
@@ -83,6 +109,7 @@ class ScorecardTables {
                               text_.cell_reason(cell), outcome(d), text_.title()});
         for (const std::string& metric : metrics)
           table.rows.back().emplace_back(number(mean(cell, metric)));
+        table.rows.back().emplace_back(cell.strength.text);
       }
     }
   }
@@ -132,6 +159,7 @@ class ScorecardTables {
       table.rows.emplace_back();
       for (const GridCell& cell : row) table.rows.back().emplace_back(cell.text);
     }
+    if (shown.empty()) return Document{}.table(std::move(table), TableIn::markup);
     return Document{}
         .blank_line()
         .chart([rows = std::move(shown)](const Terminal& t) { return terminal_grid(rows, t); })
@@ -182,7 +210,8 @@ Document scorecard_legend(const Ranking& ranking) {
     doc.note(fmt::format("* after up to {} errors while the design adapts (--verbose has each)",
                          format_percent(most_errors)));
   }
-  return doc.note(has_skipped ? "- not run, because the design fails under normal load" : "");
+  return doc.note(has_skipped ? "- " + ScorecardText{ranking, ranking.scorecards[0]}.cell_reason({})
+                              : "");
 }
 
 }  // namespace
@@ -196,6 +225,7 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
                             "errors_before", "reason", "overall", "conditions"})
     csv.columns.push_back({title});
   for (const std::string& metric : metrics) csv.columns.push_back({dotted_name(metric)});
+  csv.columns.push_back({"strength"});
 
   std::vector<std::string> further = metrics;
   if (level == Verbosity::verbose) {
@@ -206,18 +236,33 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
   Document details;
   std::vector<std::string> first_details = featured;
   if (!ranking.criteria.rank_by.empty()) append_unique(first_details, ranking.metric);
-  if (TextGrid grid = selected_cell_details(ranking, first_details); !grid.empty()) {
+  const bool is_overview =
+      level != Verbosity::verbose && !changing_recommendation_line(ranking).empty();
+  TextGrid overview(1, {GridCell{}});
+  if (TextGrid grid = selected_cell_details(ranking, first_details);
+      !grid.empty() && !is_overview) {
     details.blank_line().chart(
         [rows = std::move(grid)](const Terminal& t) { return terminal_grid(rows, t); });
   }
   for (const Scorecard& card : ranking.scorecards) {
     const ScorecardTables tables{ranking, card};
-    doc.append(tables.outcomes());
+    doc.append(tables.outcomes(!is_overview));
+    tables.add_overview_row(overview);
     tables.add_csv_rows(csv, metrics);
     for (const std::string& metric : further) details.append(tables.values_of(metric));
     if (level == Verbosity::verbose) details.blank_line().append(tables.reasons());
   }
-  return doc.append(scorecard_legend(ranking)).append(details).table(std::move(csv), TableIn::csv);
+  if (is_overview) {
+    doc.blank_line().chart(
+        [rows = std::move(overview)](const Terminal& t) { return terminal_grid(rows, t); });
+    doc.blank_line().note(
+        "Cells: utilization of the busiest resource in the design's worst challenge, or why it "
+        "fails; --verbose has each scorecard and verdict");
+  } else {
+    doc.append(scorecard_legend(ranking))
+        .note(measurements_legend(design_measurements(ranking, ranking.scorecards[0])));
+  }
+  return doc.append(details).table(std::move(csv), TableIn::csv);
 }
 
 }  // namespace shardsim

@@ -177,6 +177,7 @@ int calibrate_config_from_measurements(const Session& session, const FitArgument
 
 FitChoices checked_fit_choices(const FitArguments& arguments) {
   FitChoices choices = arguments.workload;
+  choices.has_given_nodes = arguments.is_given("--nodes");
   choices.product = product_by_name(arguments.product);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   if (choices.nodes == 0) throw UsageError("--nodes: must be above 0");

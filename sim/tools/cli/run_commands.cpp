@@ -43,6 +43,8 @@ void RunArguments::add_options(CLI::App& command) {
   add_value_option(command, "--csv", csv, "DIR", "Also write the tables as CSV files");
   add_jobs_option(command, jobs,
                   "Threads for a sweep [one per core; one per process under mpirun]");
+  command.add_flag("--quick", quick,
+                   "Run only the cells of a scorecard that decide its recommendation");
   command.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");
   command.add_flag("--alone", alone,
                    "Under mpirun or srun, do not share the sweep with the other tasks");

@@ -27,6 +27,7 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/settings/top_settings.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/command_cost.h"
@@ -256,7 +257,10 @@ class ConfigRun {
       options.doubts = to_doubts(warnings_);
       if (progress.is_on() && cost_.time.is_long()) {
         options.so_far = [&](const std::string& answer) {
-          progress.print_message("note: so far, after one run of each point: " + answer);
+          progress.print_message((config_.challenges.empty()
+                                      ? "note: so far, after one run of each point: "
+                                      : "note: ") +
+                                 answer);
         };
       }
       if (budget_) options.budget = *budget_;
@@ -452,7 +456,7 @@ class ConfigRun {
     std::string command = "shardsim capacity " + quote_for_shell(arguments_.config);
     for (const std::string& set : config_.set) {
       const std::string setting = to_json_pointer(set.substr(0, set.find('=')));
-      if (setting != "/replications" && setting != "/rank_by" &&
+      if (setting != "/replications" && setting != "/rank_by" && setting != kQuickSelection &&
           (setting != "/objective" || config_.first->challenge.on) &&
           !is_within(setting, "/sweep/also"))
         command += " " + option_for_override(set);
@@ -495,6 +499,9 @@ class ConfigRun {
 
 int run_config(const Session& session, const RunArguments& given) {
   RunArguments a = given;
+  if (a.quick && !a.rank_by.empty())
+    throw UsageError("--quick skips designs, so it can't be combined with --rank-by");
+  if (a.quick) a.set.push_back(fmt::format("{}=true", kQuickSelection));
   if (a.merge && (a.fresh || !a.shard.empty() || !a.csv.empty())) {
     throw UsageError(
         "--merge runs nothing, so it can't be combined with --shard, --fresh or --csv");

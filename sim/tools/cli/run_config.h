@@ -43,6 +43,7 @@ struct RunArguments {
   bool add_plugins{true};  ///< see ConfigOverrides
   /// "citus" or "vitess" to print only the best sharding plan; empty otherwise.
   std::string plan_format{};
+  bool quick{false};
 
   /// Adds the options that both commands have.
   void add_options(CLI::App& command);

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <ostream>
@@ -17,8 +18,11 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/chosen_slo.h"
+#include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/config/short_names.h"
+#include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/help/setting_quantity.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/progress.h"
@@ -44,6 +48,7 @@ struct CapacityArguments : SearchArguments {
   std::string rate;
   std::string spare;
   std::string tolerance;
+  bool fewest_nodes{};
   std::string out;
 
   CapacityArguments() : SearchArguments(0) {}  // the default depends on the config
@@ -51,8 +56,9 @@ struct CapacityArguments : SearchArguments {
     add_config_argument(command, config, "A config, a result file or a built-in scenario");
     add_objective_option(command, objective,
                          "no saturated node, network interface, disk or consumer");
-    add_value_option(command, "--rate", rate, "RATE",
-                     "Find the fewest nodes that sustain this rate, such as 40k/s");
+    command.add_flag("--fewest-nodes", fewest_nodes,
+                     "Find the machines that each design needs for the config's load and data");
+    add_value_option(command, "--rate", rate, "RATE", "The same for this rate, such as 40k/s");
     add_value_option(command, "--spare", spare, "N|zone",
                      "Assume a permanent worst-case failure of N nodes or a zone");
     add_value_option(command, "--tolerance", tolerance, "PERCENT",
@@ -119,6 +125,50 @@ std::string format_capacity_result_for_report(const ConfigFile& config, const Ca
   return format_capacity_report_file(json, members);
 }
 
+Rate configured_rate_for_sizing(const ConfigFile& config) {
+  const auto rate_at = [&](std::size_t point) {
+    return LoadProbe{config, point}.rate() / config.points[point].challenge_rate_factor;
+  };
+  if (std::ranges::any_of(config.points, &Point::closed_loop))
+    throw UsageError("--fewest-nodes: closed-loop clients have no rate; --rate gives one");
+  const double rate = rate_at(0);
+  for (std::size_t i = runs_per_design(config); i < config.runs(); i += runs_per_design(config)) {
+    if (std::abs(rate_at(i) / rate - 1) > 1e-6)
+      throw UsageError("--fewest-nodes: the sweep has several rates; size one at a time");
+  }
+  return Rate{rate};
+}
+
+/// The `run` command for the same problem, without its size and design.
+std::string run_command_of(const CapacityArguments& arguments, const ConfigFile& config) {
+  std::string command = "shardsim run " + quote_for_shell(arguments.config);
+  for (const std::string& set : arguments.set) {
+    const std::string setting =
+        to_json_pointer(full_setting_name(set.substr(0, set.find('=')), ""));
+    const bool is_replaced = setting == "/cluster/nodes" || setting == "/cluster/shards" ||
+                             (setting == kRateTarget && !arguments.rate.empty()) ||
+                             (setting == kSelectedDesigns &&
+                              selected_value(config.points[0].values, kPointName) != nullptr);
+    if (!is_replaced) command += " " + option_for_override(set);
+  }
+  for (const std::string& axis : arguments.over) {
+    if (axis.find(',') == axis.npos) command += " --set " + quote_for_shell(axis);
+  }
+  if (arguments.seeds > 0) command += fmt::format(" --seeds {}", arguments.seeds);
+  if (arguments.seed) command += " --seed " + quote_for_shell(*arguments.seed);
+  if (!arguments.objective.empty())
+    command += " --set " +
+               quote_for_shell("slo=" + json_text(nlohmann::ordered_json(arguments.objective)));
+  if (arguments.rate.empty()) return command;
+  if (config.points[0].closed_loop ||
+      value_at(config.points[0].config, "/workload/trace") != nullptr)
+    return {};
+  const bool has_factor =
+      config.resolution && value_at(config.resolution->first.config, kRateFactorSetting) != nullptr;
+  return command + " --set " + quote_for_shell("rate=" + arguments.rate) +
+         (has_factor ? " --set rate_factor=1" : "");
+}
+
 int run_capacity_command(const Session& session, const CapacityArguments& arguments) {
   ConfigOverrides overrides = arguments.overrides();
   overrides.add_plugins = !registered_plugins(session.registries).empty();
@@ -133,6 +183,9 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
       .jobs = arguments.jobs,
       .spare = parse_spare_nodes_option(arguments.spare),
       .explain = is_on_screen || arguments.json || (!arguments.quiet && !arguments.out.empty())};
+  options.is_configured_rate = arguments.fewest_nodes && !options.rate;
+  if (options.is_configured_rate) options.rate = configured_rate_for_sizing(config);
+  options.run_command = run_command_of(arguments, config);
   if (config.first->challenge.on) options.seeds = config.replications;
   if (arguments.seeds > 0) options.seeds = arguments.seeds;
   if (!arguments.tolerance.empty())
@@ -167,7 +220,15 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   }
   print_caveats_beside_tables(session.terminal, caveats_document(*found.assessment),
                               arguments.verbosity());
-  const auto has_limit = [](const SustainedLoad& c) { return c.error.empty(); };
+  const auto has_limit = [](const SustainedLoad& c) {
+    return c.error.empty() || c.sized.nodes > 0;
+  };
+  // A problem lists designs that are meant to fail, so one answer is enough.
+  if (arguments.fewest_nodes) {
+    return std::ranges::any_of(found.points, [](const auto& c) { return c.sized.is_recommended; })
+               ? kGood
+               : kExpectFailed;
+  }
   return std::ranges::all_of(found.points, has_limit) ? kGood : kExpectFailed;
 }
 
@@ -203,7 +264,10 @@ BreakevenOptions parse_setting_range_option(const std::string& option_text, std:
   const std::string setting =
       to_json_pointer(full_setting_name(option_text.substr(0, equals), system));
   const auto quantity = [&](const std::string& text) {
-    return parse_setting_quantity(option_value(text, "--over"), setting, registries);
+    JsonValue value = option_value(text, "--over");
+    if (const auto share = parse_real(value).value; share && text.ends_with('%'))
+      value = JsonValue::of_number(text_of_real(*share));
+    return parse_setting_quantity(value, setting, registries);
   };
   const auto from = quantity(option_text.substr(equals + 1, dots - equals - 1));
   const auto to = quantity(option_text.substr(dots + 2));
@@ -353,6 +417,7 @@ constinit const Command commands::capacity{
     .examples = R"(Examples:
   shardsim capacity hot_keys
   shardsim capacity kv_store --tolerance 20%             in every challenge
+  shardsim capacity orders --fewest-nodes --set data_size=45TB --set disk=4TB
   shardsim capacity config.json --rate 40k/s             size the cluster
   shardsim capacity config.json --rate 40k/s --spare 1   the same with a node down
   shardsim capacity config.json --rate 40k/s --out n.json   then: shardsim report n.json

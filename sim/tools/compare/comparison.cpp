@@ -52,15 +52,22 @@ bool is_due_to_changed_default(const std::string& config_difference, const Json&
   });
 }
 
+bool is_default_of_setting(const std::string& setting, const Json& value,
+                           const std::vector<FieldRow>& rows) {
+  const auto row = std::ranges::find(rows, setting, &FieldRow::pointer);
+  if (row != rows.end() && row->default_value == json_text(value)) return true;
+  // Other sections turn something on by their presence.
+  if (setting != "/workload/history" && setting != "/cluster/prices") return false;
+  for (const auto& member : value.items()) {
+    if (!is_default_of_setting(setting + "/" + member.key(), member.value(), rows)) return false;
+  }
+  return true;
+}
+
 /// The settings in which two configs differ: "/cluster/nodes: 10, then 20". A setting that one
 /// config lacks may be newer than that config, so its default value is not a difference.
 std::vector<std::string> config_differences(const Json& a, const Json& b,
                                             const Registries& registries) {
-  const auto is_default = [&](const std::string& setting, const std::string& value) {
-    const std::vector<FieldRow> rows = setting_rows(registries);
-    const auto row = std::ranges::find(rows, setting, &FieldRow::pointer);
-    return row != rows.end() && row->default_value == value;
-  };
   std::vector<std::string> all;
   for (const Json& step : Json::diff(a, b)) {
     std::string path = step.at("path").get<std::string>();
@@ -69,7 +76,9 @@ std::vector<std::string> config_differences(const Json& a, const Json& b,
     const bool removed = step.at("op") == "remove";
     const std::string before = added ? "nothing" : json_text(a.at(Json::json_pointer{path}));
     const std::string after = removed ? "nothing" : json_text(step.at("value"));
-    if ((added || removed) && is_default(path, added ? after : before)) continue;
+    if ((added || removed) &&
+        is_default_of_setting(path, Json::parse(added ? after : before), setting_rows(registries)))
+      continue;
     if (path.ends_with("/-")) path.resize(path.size() - 2);  // an element appended to a list
     all.push_back(fmt::format("{}: {}, then {}", path, before, after));
   }
@@ -95,8 +104,9 @@ std::vector<std::string> changed_settings(const StoredResults& a, const StoredRe
   for (std::string& s : settings) {
     if (is_due_to_changed_default(s, first, second)) {
       s += kChangedDefaultMark;
-    } else if (!force && (s.starts_with("/workload") || s.starts_with("/duration") ||
-                          s.starts_with("/warmup"))) {
+    } else if (!force && !s.starts_with("/workload/history: ") &&
+               (s.starts_with("/workload") || s.starts_with("/duration") ||
+                s.starts_with("/warmup"))) {
       throw UsageError(
           fmt::format("{} and {} have different workloads ({}); --force compares them anyway",
                       a.path, b.path, s));

@@ -8,6 +8,7 @@
 
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/merged_config.h"
+#include "sim/tools/config/strengths.h"
 #include "sim/tools/config/workload_shorthands.h"
 
 namespace shardsim {
@@ -47,6 +48,7 @@ std::vector<NamedChallenge> read_challenges(const JsonValue& challenges, const J
     SweepValues values;
     replace_setting_values(values, settings_of_challenge(object, config, known));
     drop_sections_already_on(values, config);
+    challenge.strength = take_declared_strength(values, at, errors);
     for (const auto& [setting, value] : values) {
       if (!known.check(setting, value, at, errors)) continue;
       if (std::string why = why_no_challenge_sets(setting, roles); !why.empty()) {

@@ -14,12 +14,23 @@
 
 namespace shardsim {
 
+/// A challenge's member `strength`.
+struct DeclaredStrength {
+  std::string name{};
+  JsonValue setting{};  ///< a text, with its place in the config
+  std::string meaning{};
+  /// Unless the user states the strength, it is at most this many times the normal writes; 0 for no
+  /// limit.
+  double max_write_factor{};
+};
+
 /// An entry of `challenges`.
 struct NamedChallenge {
   std::string name{};
   SweepValues section{};  ///< its settings in the section `challenge`
   /// Its workload and faults. They take precedence over all other forms of the same quantity.
   SweepValues changes{};
+  DeclaredStrength strength{};
 };
 
 /// The challenges, with "normal" first. `config` has the settings of a run.

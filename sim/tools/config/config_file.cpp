@@ -19,6 +19,7 @@
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/stored_origins.h"
+#include "sim/tools/config/strengths.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/result_members.h"
@@ -241,8 +242,8 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   const bool is_result = is_result_json(text);
   if (!is_result) inline_extended_files(root, file);
   if (options.is_design_problem) mark_all_settings_as_assumed(root);
-  ConfigOverrides overrides =
-      with_full_setting_names(options, is_result ? *root.find("config") : root);
+  ConfigOverrides overrides = with_full_setting_names(
+      options, is_result ? *root.find("config") : root, usable_strength_names(root, registries));
   config.overridden = overrides.changes_settings() || overrides.seed;
   JsonValue given;
   if (is_result) {

@@ -25,11 +25,13 @@
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/pinned_designs.h"
+#include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/point_selection.h"
 #include "sim/tools/config/problem_fit.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/config/strengths.h"
 #include "sim/tools/config/sweep_alternatives.h"
 #include "sim/tools/config/top_values.h"
 #include "sim/tools/config/unused_settings.h"
@@ -40,13 +42,6 @@
 namespace shardsim {
 
 namespace {
-
-/// A copy of a point's values with the name of its challenge, if that has one.
-Selection with_challenge_name(Selection values, const std::string& name) {
-  if (!name.empty())
-    values.emplace_back(kChallengeName, compact_json_text(JsonValue::of_string(name)));
-  return values;
-}
 
 class ConfigReader {
  public:
@@ -170,10 +165,7 @@ class ConfigReader {
                       });
     selects_designs_ = top.select != nullptr && top.select->find("designs") != nullptr;
     slo_ = top.objective;
-    if (top.challenges != nullptr) {
-      challenges_ = read_challenges(*top.challenges, root, known_,
-                                    Scenario::setting_roles(registries_), errors_);
-    }
+    challenges_ = point_challenges_.read(top, root);
     selector.select_challenges(challenges_);
     if (auto stored = take_stored_challenge(root); stored && challenges_.empty())
       challenges_.push_back(std::move(*stored));
@@ -183,6 +175,8 @@ class ConfigReader {
     DesignedSweep sweep = apply_designs(sweep_points(top.sweep, config_.file, errors_.list), top,
                                         root, config_.columns, known_, errors_);
     unrecorded_ = std::move(sweep.unrecorded);
+    config_.notes.by_simplicity = std::move(sweep.by_simplicity);
+    resolution_->last_columns = std::move(sweep.last_columns);
     std::ranges::move(sweep.overridden, std::back_inserter(merged_.overridden));
     compares_designs_ = sweep.compares_all_designs;
     if (!sweep.replaces_designs.empty()) {
@@ -247,7 +241,9 @@ class ConfigReader {
     for (auto& [pointer, value] : values) known_.respell(value, pointer);
     std::erase_if(values, [&](const auto& value) {
       const auto [entry, is_new] = setting_exists_.try_emplace(value.first);
-      if (is_new) entry->second = known_.check(value.first, value.second, "/sweep", errors_);
+      if (is_new)
+        entry->second = is_setting_of_challenges(value.first) ||
+                        known_.check(value.first, value.second, "/sweep", errors_);
       return !entry->second;
     });
   }
@@ -262,9 +258,10 @@ class ConfigReader {
       for (const SweepValues& values : combinations) {
         const auto swept = std::ranges::find_if(values, overlaps);
         if (swept == values.end() && std::ranges::none_of(values, linked)) continue;
-        if (swept != values.end() && is_from_option(swept->second)) {
-          errors_.add(override_value.second, pointer, swept->second.origin + " also sweeps it",
-                      "keep only one");
+        if (swept != values.end() &&
+            (is_from_option(swept->second) || is_setting_of_challenges(swept->first))) {
+          errors_.add(override_value.second, pointer,
+                      source_location(swept->second) + " also sweeps it", "keep only one");
         }
         pins_.push_back(override_value);
         break;
@@ -285,8 +282,9 @@ class ConfigReader {
       const auto changes_it = [&](const auto& pin) {
         return settings_overlap(pin.first, swept.first);
       };
-      const bool is_as_written = pins_.empty() || (is_short_form(swept.first, swept.second) &&
-                                                   std::ranges::none_of(pins_, changes_it));
+      const bool is_as_written =
+          pins_.empty() || is_setting_of_challenges(swept.first) ||
+          (is_short_form(swept.first, swept.second) && std::ranges::none_of(pins_, changes_it));
       const JsonValue* now = is_as_written ? &swept.second : value_at(given.config, swept.first);
       if (now != nullptr) selection.emplace_back(swept.first, compact_json_text(*now));
     }
@@ -296,11 +294,15 @@ class ConfigReader {
     if (!pins_.empty()) {
       std::erase_if(selection, [&](const auto& swept) {
         const JsonValue* now = value_at(config, swept.first);
-        return value_at(given.config, swept.first) == nullptr &&
+        return !is_setting_of_challenges(swept.first) &&
+               value_at(given.config, swept.first) == nullptr &&
                (now == nullptr || !now->is_number());
       });
       // Combinations that differ only in overridden settings are duplicates and run once.
-      if (!seen_.insert(compact_json_text(config)).second) return;
+      std::string identity = compact_json_text(config);
+      for (const auto& [pointer, text] : selection)
+        identity += is_setting_of_challenges(pointer) ? pointer + text : "";
+      if (!seen_.insert(identity).second) return;
       for (auto& [pointer, text] : selection) {  // a pinned shorthand overrides swept numbers
         const JsonValue* now = value_at(config, pointer);
         if (now != nullptr && now->is_number()) text = now->text;
@@ -335,10 +337,12 @@ class ConfigReader {
     // A plan counts as given, so that a change of the result does not start another search.
     if (const JsonValue* plan = value_at(plain.config, kPlanSetting))
       set_value(given.config, kPlanSetting, *plan);
-    if (challenges_.empty())
+    const std::vector<NamedChallenge> challenges =
+        point_challenges_.of_point(plain, swept, challenges_);
+    if (challenges.empty())
       return add_point(std::move(plain), given_settings_json(given.config, swept),
                        given.overridden);
-    for (const NamedChallenge& challenge : challenges_) {
+    for (const NamedChallenge& challenge : challenges) {
       const std::size_t earlier_errors = errors_.list.size();
       JsonValue own = given.config;
       write_challenge_section(own, challenge, slo_);
@@ -354,7 +358,7 @@ class ConfigReader {
           set_value(point.config, of_plan, *value);
       }
       if (setting_text(point, kRateTarget) != setting_text(plain, kRateTarget)) {
-        const double factor = constant_rate_of(point) / constant_rate_of(plain);
+        const double factor = constant_rate_of(point, config_) / constant_rate_of(plain, config_);
         if (std::isnormal(factor)) point.challenge_rate_factor = factor;
       }
       keep_normal_history(point.config, plain.config);
@@ -362,15 +366,6 @@ class ConfigReader {
       add_point(std::move(point), given_settings_json(own, swept), changed.overridden);
       name_challenge_in_errors(errors_.list, earlier_errors, challenge, challenges_);
     }
-  }
-
-  /// In requests/s; NaN if the point has none.
-  double constant_rate_of(const Point& point) const {
-    const ReadReport report =
-        read_scenario(point.config, config_.file, config_.folder, registries_).report;
-    const auto rate = std::ranges::find(report.values, kRateTarget, &ResolvedValue::pointer);
-    if (rate == report.values.end()) return NAN;
-    return parse_rate(parse_json(rate->value, config_.file)).value.value_or(Rate{NAN}).per_second;
   }
 
   /// Reads and checks the config of one point, and adds its replications.
@@ -580,6 +575,7 @@ class ConfigReader {
   bool selects_points_{};             ///< some designs or challenges of the config may not run
   std::set<std::string> unrecorded_;  ///< see DesignedSweep
   std::vector<NamedChallenge> challenges_;
+  PointChallenges point_challenges_{config_, known_, errors_};
   ProblemFit fit_{config_, challenges_};
   bool selects_designs_{};
   const JsonValue* slo_{};

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/tools/config/design_order.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/point_selection.h"
@@ -23,10 +24,12 @@ class DesignExpander {
 
   void read(const JsonValue* designs, const JsonValue& config, const KnownSettings& known) {
     for (const auto& [name, object] : named_objects_of(designs, "/designs", errors_)) {
-      Design design{with_source_location_of(JsonValue::of_string(name), object), {}};
+      NamedDesign design{with_source_location_of(JsonValue::of_string(name), object), {}};
       replace_setting_values(design.values, settings_of_design(object, config));
       drop_sections_already_on(design.values, config);
       const std::string at = "/designs/" + escape_pointer_segment(name);
+      if (const JsonValue* after = find_swept_value(design.values, "/after")) design.after = *after;
+      replace_setting_value(design.values, "/after", {});
       std::erase_if(design.values, [&](const auto& v) {
         if (v.first != kPointName && !is_within(v.first, "/challenge"))
           return !known.check(v.first, v.second, at, errors_);
@@ -35,6 +38,12 @@ class DesignExpander {
       });
       designs_.push_back(std::move(design));
     }
+    for (const NamedDesign& design : designs_) {
+      if (!design.after.is_null() && !is_inherited(design.after))
+        find(design.after, "/designs/" + escape_pointer_segment(design.name.text) + "/after");
+    }
+    sweep_.by_simplicity = names_by_simplicity(designs_);
+    std::ranges::stable_sort(designs_, {}, &NamedDesign::is_late_addition);
   }
 
   DesignedSweep expand(std::vector<SweepValues> combinations, const JsonValue* only,
@@ -49,14 +58,14 @@ class DesignExpander {
       sweep_.compares_all_designs = sweep_.replaces_designs.empty();
     }
     if (sweep_.compares_all_designs) {
-      for (const Design& design : designs_) {
+      for (const NamedDesign& design : designs_) {
         for (const SweepValues& own : combinations) {
           if (may_run(design, selected)) reject_swept_settings_of(design, own);
           add(design, own, true);
         }
       }
     } else {
-      for (const Design& design : designs_) {
+      for (const NamedDesign& design : designs_) {
         if (only != nullptr && design.name.text == only->text)
           record_swept_values_of(design, combinations);
       }
@@ -67,21 +76,11 @@ class DesignExpander {
   }
 
  private:
-  struct Design {
-    JsonValue name;
-    SweepValues values;
-
-    bool sets(const std::string& setting) const {
-      return std::ranges::any_of(values,
-                                 [&](const auto& v) { return is_within(v.first, setting); });
-    }
-  };
-
   /// A setting that the command line sweeps and some design sets; empty if there is none.
   std::string design_setting_swept_by_option(const std::vector<SweepValues>& combinations) const {
     for (const SweepValues& own : combinations) {
       for (const auto& swept : own) {
-        const auto sets_it = [&](const Design& design) { return design.sets(swept.first); };
+        const auto sets_it = [&](const NamedDesign& design) { return design.sets(swept.first); };
         if (is_from_option(swept.second) && std::ranges::any_of(designs_, sets_it))
           return swept.first;
       }
@@ -89,27 +88,27 @@ class DesignExpander {
     return {};
   }
 
-  const Design* find(const JsonValue& name) const {
+  const NamedDesign* find(const JsonValue& name, const std::string& at = kDesignOfPoint) const {
     std::vector<std::string> names;
-    for (const Design& design : designs_) {
+    for (const NamedDesign& design : designs_) {
       if (design.name.text == name.text) return &design;
       names.push_back(design.name.text);
     }
-    errors_.add(name, kDesignOfPoint, unknown_selection_text("design", name, names));
+    errors_.add(name, at, unknown_selection_text("design", name, names));
     return nullptr;
   }
 
   /// A selected name that is no design's may be the displayed name of any point.
-  bool may_run(const Design& design, const JsonValue* selected) const {
+  bool may_run(const NamedDesign& design, const JsonValue* selected) const {
     if (selected == nullptr || selected->elements.empty()) return true;
     return std::ranges::any_of(selected->elements, [&](const JsonValue& name) {
-      const auto has_name = [&](const Design& d) { return d.name.text == name.text; };
+      const auto has_name = [&](const NamedDesign& d) { return d.name.text == name.text; };
       return has_name(design) || std::ranges::none_of(designs_, has_name);
     });
   }
 
   /// Such a sweep would give different names to equal points.
-  void reject_swept_settings_of(const Design& design, const SweepValues& own) const {
+  void reject_swept_settings_of(const NamedDesign& design, const SweepValues& own) const {
     for (const auto& swept : own) {
       if (swept.first == kPointName) {
         errors_.add(swept.second, "/sweep", "names its points, as /designs does",
@@ -121,7 +120,8 @@ class DesignExpander {
     }
   }
 
-  void record_swept_values_of(const Design& design, const std::vector<SweepValues>& combinations) {
+  void record_swept_values_of(const NamedDesign& design,
+                              const std::vector<SweepValues>& combinations) {
     for (const auto& value : design.values) {
       const auto swept = [&](const SweepValues& own) { return find_swept_value(own, value.first); };
       if (combinations.empty() || !std::ranges::all_of(combinations, swept)) continue;
@@ -137,7 +137,7 @@ class DesignExpander {
       errors_.add(*only, kDesignOfPoint, "the points of the sweep name their designs",
                   "--design selects among them");
     }
-    const Design* design = is_swept ? find(*swept) : only != nullptr ? find(*only) : nullptr;
+    const NamedDesign* design = is_swept ? find(*swept) : only != nullptr ? find(*only) : nullptr;
     std::erase_if(own, [](const auto& v) { return v.first == kDesignOfPoint; });
     if (design != nullptr) return add(*design, own, is_swept);
     for (const auto& value : own) recorded_.insert(value.first);
@@ -163,10 +163,12 @@ class DesignExpander {
     return false;
   }
 
-  void add(const Design& design, const SweepValues& own, bool names_point) {
+  void add(const NamedDesign& design, const SweepValues& own, bool names_point) {
     SweepValues values = design.values;
     for (const auto& value : values) {
       const bool is_recorded = columns_.empty() ? names_point : is_column(value.first);
+      if (is_recorded && design.is_late_addition() && !recorded_.contains(value.first))
+        sweep_.last_columns.push_back(value.first);
       (is_recorded ? recorded_ : sweep_.unrecorded).insert(value.first);
     }
     if (names_point) values.emplace(values.begin(), kPointName, design.name);
@@ -180,7 +182,7 @@ class DesignExpander {
 
   const std::vector<std::string>& columns_;
   ConfigErrors errors_;
-  std::vector<Design> designs_;
+  std::vector<NamedDesign> designs_;
   std::set<std::string> recorded_;
   DesignedSweep sweep_;
 };

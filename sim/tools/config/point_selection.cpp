@@ -96,6 +96,11 @@ PointSelector::PointSelector(const JsonValue* select, ConfigFile& config,
   }
   designs_ = read_names(select->find("designs"), kSelectedDesigns, "--design");
   challenges_ = read_names(select->find("challenges"), kSelectedChallenges, "--challenge");
+  if (const JsonValue* quick = select->find("quick")) {
+    config_.notes.is_quick = quick->boolean;
+    if (quick->kind != JsonValue::Kind::boolean)
+      errors_.add(*quick, kQuickSelection, "must be true or false");
+  }
 }
 
 std::vector<JsonValue> PointSelector::read_names(const JsonValue* list, const char* setting,
@@ -137,6 +142,8 @@ void PointSelector::select_challenges(std::vector<NamedChallenge>& challenges) {
     const bool runs = challenges_.empty() || is_selected_name(challenges_, challenge.name);
     (runs ? config_.challenges : config_.omitted_challenges).push_back(challenge.name);
   }
+  if (config_.notes.is_quick && challenges.empty())
+    errors_.add({}, "", "--quick skips cells of a scorecard, but the config has no challenges");
   for (const JsonValue& name : challenges_) {
     if (std::ranges::count(names, name.text) == 0) report_unknown("challenge", name, names);
   }

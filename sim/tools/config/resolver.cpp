@@ -11,6 +11,7 @@
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/config/strengths.h"
 #include "sim/tools/config/supplied_settings.h"
 
 namespace shardsim {
@@ -62,6 +63,7 @@ void SettingResolver::apply_sweep_point(StatedSettings& settings, const SweepVal
                                         const SweepValues& alternative) const {
   SweepValues load = load_options_;
   for (const auto& [pointer, value] : swept) {
+    if (is_setting_of_challenges(pointer)) continue;
     JsonValue own = with_value_source(value, ValueSource::sweep);
     if (is_load_setting(pointer)) {
       load.emplace_back(pointer, std::move(own));
@@ -70,7 +72,7 @@ void SettingResolver::apply_sweep_point(StatedSettings& settings, const SweepVal
     }
   }
   for (const auto& pin : pins) {
-    if (is_load_setting(pin.first)) continue;
+    if (is_load_setting(pin.first) || is_setting_of_challenges(pin.first)) continue;
     set(settings, pin.first, pin.second);
     std::erase_if(load, [&](const auto& v) {
       return is_within(v.first, pin.first) && !is_from_option(v.second);

@@ -23,6 +23,7 @@ struct Resolution {
   std::vector<Problem> notes{};  ///< on the values that were overridden deliberately
   /// The challenges that state a rate or the devices, which takes precedence over a search's rate.
   std::vector<std::string> challenges_with_own_load{};
+  std::vector<std::string> last_columns{};  ///< see DesignedSweep
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <set>
 
@@ -22,6 +23,7 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"cores", "/cluster/node/servers"},
     {"memory", "/cluster/node/memory"},
     {"disk", "/cluster/node/disk/size"},
+    {"price", "/cluster/prices/node"},
     {"zones", "/cluster/topology/zones"},
     {"zones", "/lab/zones", "lab"},
     {"service", "/cluster/node/service", "", true},
@@ -99,23 +101,29 @@ std::string setting_of_grid_axis(std::string_view pointer) {
   return to_json_pointer(unescape_pointer_segment(pointer));
 }
 
-ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonValue& config) {
+ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonValue& config,
+                                        std::span<const std::string> strengths) {
   std::string system = config.find("system") == nullptr ? "" : config.find("system")->text;
   std::vector<Problem> ignored;  // the config's reader reports them
   for (const auto& [setting, value] : override_values(overrides, ignored)) {
     if (setting == "/system") system = value.text;
   }
+  const auto full_name = [&](const std::string& name, const JsonValue& value) {
+    const std::string full = full_name_for_value(name, value, system);
+    const std::string word = full.starts_with('/') ? full.substr(1) : full;
+    return std::ranges::count(strengths, word) > 0 ? "/strengths/" + word : full;
+  };
   for (std::string& set : overrides.set) {
     const std::size_t equals = set.find('=');
     if (equals == set.npos) continue;
     const JsonValue value = option_value(set.substr(equals + 1), "--set");
-    set.replace(0, equals, full_name_for_value(set.substr(0, equals), value, system));
+    set.replace(0, equals, full_name(set.substr(0, equals), value));
   }
   std::set<std::string> swept;
   for (auto& [pointer, values] : overrides.values) {
     const std::string name = setting_of_grid_axis(pointer);
     if (name.empty() || values.elements.empty()) continue;
-    const std::string setting = full_name_for_value(name, values.elements[0], system);
+    const std::string setting = full_name(name, values.elements[0]);
     if (!swept.insert(setting).second) {
       throw UsageError(fmt::format("{}: {} is already swept; give all values in one list",
                                    values.origin, setting));

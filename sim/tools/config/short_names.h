@@ -29,8 +29,9 @@ std::string full_name_for_value(const std::string& name, const JsonValue& value,
                                 std::string_view system);
 
 /// `overrides` without short names, for the system that they or `config` choose. Throws UsageError
-/// if two names sweep one setting.
-ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonValue& config);
+/// if two names sweep one setting. `strengths` are the names that its challenges declare.
+ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonValue& config,
+                                        std::span<const std::string> strengths = {});
 
 /// The setting of an axis of the sweep's grid, given its pointer; empty for any other pointer.
 std::string setting_of_grid_axis(std::string_view pointer);

@@ -154,6 +154,11 @@ class ReplicaShorthandExpander {
       return point_.remove(kDataSizeSetting);
     }
     if (accumulates) {
+      // In the other systems, the retention also sets the time that the data spans.
+      if ((system == "orders" || system == "feed") && point_.find(retention) != nullptr) {
+        point_.record_loss(retention, kDataSizeSetting);
+        point_.remove(retention);
+      }
       point_.expand(kDataSizeSetting, kHistorySizeSetting,
                     JsonValue::of_string(fmt::format("{:.0f}B", keys * mean)));
     } else {

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdint>
 
+#include "sim/config/quantities.h"
 #include "sim/config/value_origin.h"
 #include "sim/tools/values/shown_metric.h"
 
@@ -32,6 +33,14 @@ void read_tie_threshold_setting(const JsonValue& value, ConfigFile& config,
   if (config.matters >= 0 && config.matters < 1) return;
   errors.add(value, "/matters",
              compact_json_text(value) + " is not a fraction from 0 to below 1, such as 0.1");
+}
+
+void read_headroom_setting(const JsonValue& value, ConfigFile& config, const ConfigErrors& errors) {
+  constexpr double kMaxHeadroom = 0.95;
+  config.notes.headroom = parse_real(value).value.value_or(-1);
+  if (config.notes.headroom >= 0 && config.notes.headroom <= kMaxHeadroom) return;
+  errors.add(value, "/headroom",
+             compact_json_text(value) + " is not a share from 0% to 95%, such as 20%");
 }
 
 void read_rank_by_setting(JsonValue value, ConfigFile& config, const ConfigErrors& errors) {
@@ -68,6 +77,7 @@ void read_plain_top_settings(const TopSettings& top, ConfigFile& config,
                              const ConfigErrors& errors) {
   if (top.source != nullptr) config.source = read_string_setting(*top.source, "/source", errors);
   if (top.objective != nullptr) read_slo_setting(*top.objective, config, errors);
+  if (top.headroom != nullptr) read_headroom_setting(*top.headroom, config, errors);
   if (top.matters != nullptr) read_tie_threshold_setting(*top.matters, config, errors);
   if (top.replications != nullptr) read_replications_setting(*top.replications, config, errors);
 }

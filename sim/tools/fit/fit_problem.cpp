@@ -20,8 +20,14 @@ Document write_fitted_problem(const std::string& config, const std::string& syst
   if (problem.empty() || !is_built_in_config_of_problem(problem, read_config_text(problem)) ||
       !std::filesystem::is_regular_file(std::filesystem::symlink_status(config, unknown)))
     return {};
+  constexpr const char* kWrittenByFit =
+      "// Written by `shardsim fit`, which replaces this file unless you delete this line.\n";
+  if (std::filesystem::exists(file, unknown) &&
+      !file_text_or_empty(file).starts_with(kWrittenByFit))
+    return Document{}.summary(
+        fmt::format("Not written: {}, since you have a file of that name", file));
   settings.emplace(settings.begin(), "extends", json_string(system));
-  write_atomically(file, format_config(json_object(std::move(settings))));
+  write_atomically(file, kWrittenByFit + format_config(json_object(std::move(settings))));
   return Document{}.verbatim(
       fmt::format("  shardsim run {}  # the scorecard of {}", quote_for_shell(file), system));
 }

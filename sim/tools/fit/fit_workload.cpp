@@ -236,15 +236,18 @@ JsonMembers settings_for_problem(const FileProfile& facts, const SystemKind& sys
                                     : 0;
   const bool describes_data = own.section.is_null();
   const JsonValue workload = json_object(
-      {{"arrivals", rate > 0 ? json_object({{"rate", rate_setting(rate)}}) : JsonValue{}},
+      {{"arrivals",
+        rate > 0
+            ? json_object({{"rate", with_comment(rate_setting(rate),
+                                                 "the peak; with a retention, set data_size too")}})
+            : JsonValue{}},
        {"keys", describes_data ? fitted_keys(facts, choices.names) : JsonValue{}},
        {"value_size", describes_data && facts.sizes ? json_of(facts.sizes->measured) : JsonValue{}},
        {"mix", measured_operation_mix(facts, system)}});
-  return {
-      {"product", cluster.product_setting()},
-      {"cluster", choices.nodes != FitChoices{}.nodes ? cluster.cluster_section() : JsonValue{}},
-      {std::string{system.name}, own.section},
-      {"workload", workload.members.empty() ? JsonValue{} : workload}};
+  return {{"product", cluster.product_setting()},
+          {"cluster", choices.has_given_nodes ? cluster.cluster_section() : JsonValue{}},
+          {std::string{system.name}, own.section},
+          {"workload", workload.members.empty() ? JsonValue{} : workload}};
 }
 
 /// The utilization at 1 op/s; see SystemFit::sweep.

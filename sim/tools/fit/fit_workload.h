@@ -30,6 +30,7 @@ struct FitChoices {
   std::optional<Duration> whole{};   ///< compress the file's whole time span to this length
   bool replay{};                     ///< replay the rows instead of drawing requests
   const DatabaseProduct* product{};  ///< null: the default for the system
+  bool has_given_nodes{};
 };
 
 /// Says how the file's operations map to the system's, or which mix the config assumes instead.

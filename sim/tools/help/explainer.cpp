@@ -15,6 +15,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/tools/config/short_names.h"
+#include "sim/tools/help/explain_challenges.h"
 #include "sim/tools/help/glossary.h"
 #include "sim/tools/help/product_explanation.h"
 #include "sim/tools/help/settings.h"
@@ -211,6 +212,8 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
     const Explanations aliased = target.empty() ? Explanations{} : explanations_by_name(target);
     found.insert(found.begin(), aliased.begin(), aliased.end());
   }
+  // "join" names the metrics of a move, but is a term of SQL too.
+  if (name == "join") found.clear();
   const bool is_name = !found.empty();
   if (is_name && !found.back().example.empty()) return found;  // the example must come last
 
@@ -224,6 +227,8 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
   const bool is_term = !is_name || find_product(name) != nullptr;
   if (is_term) add_settings_accepting_value(name, found);
   add_glossary_explanations(name, is_term, found);
+  for (Explanation& challenge : explain_challenges(name, registries_))
+    found.push_back(std::move(challenge));
   // A misspelled path gets a suggestion rather than search results.
   const bool is_path = name.find(' ') == name.npos && name.find_first_of("./") != name.npos;
   if (!is_term || is_path) return found;

@@ -153,6 +153,9 @@ std::span<const GlossaryEntry> glossary() {
        "CPU utilization: of the most loaded, the average, the median or the least loaded node."},
       {{"requests/s"}, "The highest rate that meets the SLO or, without one, lets no queue grow."},
       {{"headroom"}, "How much more load the cluster takes before it misses the SLO or saturates."},
+      {{"strength"},
+       "The one quantity that says how hard a challenge is. A verdict lists their names, which "
+       "--set takes."},
       {{"remedies"}, "The candidate changes that `advise` tried, alone or combined."},
       {{"of the limit"}, "The measured value over the SLO's bound; the SLO is met up to 1."},
       {{"to change", "ops/s before", "refused before"},

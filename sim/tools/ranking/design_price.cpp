@@ -9,14 +9,14 @@
 #include <utility>
 
 #include "sim/config/readable.h"
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 
 namespace {
 
-constexpr const char* kCacheMachineCount = "/metrics/caches/count";
-constexpr const char* kCacheMachineCores = "/metrics/caches/cores";
 constexpr const char* kDashboardFreshness = "/metrics/analytics/freshness_us/p99";
 constexpr const char* kSaltedRequests = "/metrics/mitigations/salting/hot_requests";
 
@@ -130,9 +130,10 @@ class PriceWriter {
     if (!(bytes(design_) > 0)) return;
     items_.push_back({kMeanStoredBytes, "storage per node", bytes(design_)});
     std::vector<std::string> remarks{excess_over_rivals(bytes, "that")};
-    if (const double max = mean(design_.cells[0], kMaxStoredBytes);
-        (1 - r_.criteria.matters) * max > bytes(design_))
-      remarks.push_back("max " + readable_bytes(max));
+    if (const auto fullest = add_highest(kFullestNodeBytes, "fullest node");
+        fullest && (1 - r_.criteria.matters) * fullest->value > bytes(design_))
+      remarks.push_back(fmt::format("max {} in \"{}\"", readable_bytes(fullest->value),
+                                    card_.challenges[fullest->challenge]));
     std::erase(remarks, "");
     parts_.push_back(fmt::format("{} stored per node{}", readable_bytes(bytes(design_)),
                                  remarks.empty() ? "" : " (" + join_with_commas(remarks) + ")"));
@@ -175,9 +176,10 @@ DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::
 }
 
 std::vector<std::string> price_metrics() {
-  return {kMeanStoredBytes, kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
-          kRouterCores,     kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
-          kMaxStoredBytes,  kUnfinishedMigrations, kChallengeMoved};
+  return {kMeanStoredBytes,    kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
+          kRouterCores,        kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
+          kMaxStoredBytes,     kUnfinishedMigrations, kChallengeMoved,     kFullestNodeBytes,
+          kScatterUtilization, kMeanUtilization,      kJoinMovedShare};
 }
 
 }  // namespace shardsim

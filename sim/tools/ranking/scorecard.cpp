@@ -5,7 +5,9 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/config/json_value.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/resources.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/ranking/ranking.h"
@@ -16,11 +18,16 @@ namespace {
 
 using CellState = ScorecardCell::State;
 
+void show_space_in_cell(ScorecardCell& cell, const ChallengeOutcome& outcome) {
+  cell.utilization = outcome.space_utilization;
+  cell.resource = outcome.space + "_space";
+}
+
 ScorecardCell with_problem_notes(ScorecardCell cell, const ProblemNotes& notes) {
   if (cell.run == nullptr) return cell;
   cell.is_applicable = !notes.inapplicable.contains(cell.run->point);
   cell.guarantees_fresh_reads = notes.with_fresh_reads.contains(cell.run->point);
-  if (cell.utilization > 1 - kWantedHeadroom) return cell;
+  if (!(cell.utilization <= cell.max_utilization)) return cell;
   const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
   const auto slow = notes.slow_failovers.find(cell.run->point);
   if (slow != notes.slow_failovers.end() &&
@@ -41,24 +48,6 @@ void keep_worst_seed(ScorecardCell& cell, ScorecardCell seed) {
   if (severity(seed) > severity(cell)) cell = std::move(seed);
 }
 
-/// The settings whose values get a scorecard each. What a design's name stands for is part of it.
-std::vector<std::string> scorecard_condition_settings(std::span<const RunRecord> runs,
-                                                      const RankingCriteria& criteria) {
-  std::vector<Selection> points;
-  for (const RunRecord& run : runs) points.push_back(without_challenge(run.point));
-  std::vector<std::string> settings = distinguishing_settings(points);
-  std::erase_if(settings, [&](const std::string& setting) {
-    if (setting == kPointName) return true;
-    if (criteria.is_condition(setting) || is_cluster_size(setting)) return false;
-    // Hardware that only some points have, such as caches, is part of their design.
-    return criteria.roles.find(setting) != SettingRole::hardware ||
-           std::ranges::any_of(points, [&](const Selection& point) {
-             return selected_value(point, setting) == nullptr;
-           });
-  });
-  return settings;
-}
-
 /// The element with this key, which is appended if there is none.
 template <class Element>
 Element& element_with(std::vector<Element>& all, Selection Element::*key, Selection value) {
@@ -72,14 +61,23 @@ void find_limiting_challenge(ScoredDesign& design) {
   const std::vector<ScorecardCell>& cells = design.cells;
   auto limiting = std::ranges::find_if_not(cells, &ScorecardCell::holds);
   design.holds = limiting == cells.end();
-  const auto load = [](const ScorecardCell& c) {
+  // --quick drops a design at such a cell.
+  const auto tight =
+      std::ranges::find_if(cells, [](const auto& c) { return c.holds() && !c.has_headroom(); });
+  if (!design.holds && limiting->state == CellState::skipped && tight != cells.end())
+    limiting = tight;
+  if (const auto failed = std::ranges::find(cells, CellState::fails, &ScorecardCell::state);
+      failed != cells.end())
+    limiting = failed;
+  const auto load = [](const ScorecardCell& cell) {
+    const ScorecardCell c = cell.for_headroom();
     return std::tuple{!c.is_streaming, c.is_applicable, c.utilization};
   };
   if (design.holds) limiting = std::ranges::max_element(cells, {}, load);
   design.limiting = static_cast<std::size_t>(limiting - cells.begin());
 }
 
-/// Lower is better, and designs with equal keys keep the order of the config.
+/// Lower is better, and designs with equal keys stay in the order of simplicity.
 auto scorecard_sort_key(const ScoredDesign& design) {
   double shortfall = design.holds && !design.has_headroom() ? 1 - design.headroom() : 0;
   for (const ScorecardCell& cell : design.cells) shortfall += cell.holds() ? 0 : cell.errors;
@@ -96,6 +94,11 @@ void choose_scored_design(Scorecard& card, const RankingCriteria& criteria) {
   }
   card.order.resize(card.designs.size());
   std::iota(card.order.begin(), card.order.end(), std::size_t{0});
+  std::ranges::stable_sort(card.order, {}, [&](std::size_t d) {
+    return criteria.notes.complexity_of(card.designs[d].values);
+  });
+  for (std::size_t place = 0; place < card.order.size(); ++place)
+    card.designs[card.order[place]].complexity = place;
   std::ranges::stable_sort(card.order, {},
                            [&](std::size_t d) { return scorecard_sort_key(card.designs[d]); });
   card.chosen = card.order.front();
@@ -108,7 +111,68 @@ void choose_scored_design(Scorecard& card, const RankingCriteria& criteria) {
 
 }  // namespace
 
-ScorecardCell judge_challenge_run(const RunRecord& run) {
+// What a design's name stands for is part of it.
+std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
+                                                      const RankingCriteria& criteria) {
+  for (Selection& point : points) point = without_challenge(point);
+  std::vector<std::string> settings = distinguishing_settings(points);
+  std::erase_if(settings, [&](const std::string& setting) {
+    if (setting == kPointName) return true;
+    if (criteria.is_condition(setting) || is_cluster_size(setting)) return false;
+    // Hardware that only some points have, such as caches, is part of their design.
+    return criteria.roles.find(setting) != SettingRole::hardware ||
+           std::ranges::any_of(points, [&](const Selection& point) {
+             return selected_value(point, setting) == nullptr;
+           });
+  });
+  return settings;
+}
+
+std::size_t ProblemNotes::complexity_of(const Selection& point) const {
+  const std::string* name = selected_value(point, kPointName);
+  const auto is_own = [&](const std::string& design) {
+    return name != nullptr && *name == compact_json_text(JsonValue::of_string(design));
+  };
+  return static_cast<std::size_t>(std::ranges::find_if(by_simplicity, is_own) -
+                                  by_simplicity.begin());
+}
+
+ScorecardCell ScorecardCell::for_headroom() const {
+  ScorecardCell cell = *this;
+  if (!is_streaming || run == nullptr || run->metrics.challenge()->space.empty()) return cell;
+  show_space_in_cell(cell, *run->metrics.challenge());
+  cell.is_streaming = false;
+  return cell;
+}
+
+bool ScorecardCell::has_headroom() const {
+  const ScorecardCell judged = for_headroom();
+  return holds() && (judged.is_streaming || judged.utilization <= max_utilization);
+}
+
+std::string ScorecardCell::resource_noun() const {
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (r.name == resource && r.kind != ResourceKind::cpu) return std::string{r.noun};
+  }
+  return resource == "disk_space" ? "disk space" : resource == "memory_space" ? "memory" : "CPU";
+}
+
+std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {
+  std::vector<std::size_t> candidates = order;
+  std::ranges::sort(candidates, {}, [this](std::size_t d) { return designs[d].complexity; });
+  const auto may_hold = [](const ScorecardCell& c) {
+    return c.has_headroom() ||
+           (c.run != nullptr && c.strength.is_of_workload && c.strength.value > 0);
+  };
+  for (const std::size_t d : candidates) {
+    if (designs[d].is_baseline) continue;
+    if (designs[d].has_headroom()) break;
+    if (std::ranges::all_of(designs[d].cells, may_hold)) return d;
+  }
+  return {};
+}
+
+ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
   if (run.status == RunStatus::not_run) return {};
   const ChallengeOutcome* outcome = run.metrics.challenge();
   if (!run.has_metrics() || outcome == nullptr) {
@@ -126,7 +190,10 @@ ScorecardCell judge_challenge_run(const RunRecord& run) {
                      .loses_data = verdict.failure == DesignCheck::data_loss,
                      .brief_reason = verdict.holds() ? "" : verdict.cell,
                      .reason = verdict.reason,
-                     .is_streaming = outcome->is_streaming};
+                     .is_streaming = outcome->is_streaming,
+                     .max_utilization = 1 - headroom};
+  if (!outcome->space.empty() && outcome->space_utilization > cell.utilization)
+    show_space_in_cell(cell, *outcome);
   cell.failed_seeds = cell.holds() ? 0 : 1;
   return cell;
 }
@@ -139,7 +206,11 @@ std::vector<Scorecard> scorecards_of(const Ranking& ranking, std::span<const Run
   if (std::ranges::none_of(runs, [](const auto& r) { return r.metrics.challenge() != nullptr; }) ||
       std::ranges::any_of(runs, [&](const auto& r) { return challenge_of(r).empty(); }))
     return {};
-  const std::vector<std::string> settings = scorecard_condition_settings(runs, ranking.criteria);
+  const ProblemNotes& notes = ranking.criteria.notes;
+  std::vector<Selection> points;
+  for (const RunRecord& run : runs) points.push_back(run.point);
+  const std::vector<std::string> settings =
+      scorecard_condition_settings(std::move(points), ranking.criteria);
   std::vector<Scorecard> cards;
   for (const RunRecord& run : runs) {
     Selection conditions = run.point;
@@ -152,7 +223,8 @@ std::vector<Scorecard> scorecards_of(const Ranking& ranking, std::span<const Run
     cells.resize(card.challenges.size());
     ScorecardCell& cell =
         cells.begin()[std::ranges::find(card.challenges, challenge) - card.challenges.begin()];
-    keep_worst_seed(cell, with_problem_notes(judge_challenge_run(run), ranking.criteria.notes));
+    keep_worst_seed(cell, with_problem_notes(judge_challenge_run(run, notes.headroom), notes));
+    if (notes.strengths.contains(run.point)) cell.strength = notes.strengths.at(run.point);
     if (const std::size_t point = ranking.index_of(run.point); point < ranking.points.size())
       cell.point = point;
   }

@@ -10,20 +10,22 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/ranking/challenge_strength.h"
 #include "sim/tools/stats/point_runs.h"
 
 // Every design against every challenge, and the rule that recommends one:
 //
-// 1. The first design that holds in every challenge with kWantedHeadroom.
+// 1. The simplest design that holds in every challenge with the wanted headroom.
 // 2. Otherwise, of those that hold, the one with the most headroom. It is *tight*.
 // 3. Otherwise none. The *closest* is the one with the fewest failed or skipped cells; ties go to
-//    one that loses no data, then to fewer errors, then to the first.
+//    one that loses no data, then to fewer errors, then to the simplest.
 //
 // With several seeds, a design must hold under each, and its worst seed counts.
 
 namespace shardsim {
 
 struct Ranking;
+struct RankingCriteria;
 
 inline constexpr double kWantedHeadroom = 0.2;
 
@@ -36,13 +38,22 @@ struct ProblemNotes {
   /// The points whose challenge only strikes caches, of which their design has none.
   std::set<Selection> inapplicable{};
   std::set<Selection> with_fresh_reads{};  ///< the points whose settings guarantee them
+  double headroom{kWantedHeadroom};
+  std::map<Selection, ChallengeStrength> strengths{};  ///< by point
+  std::vector<std::string> by_simplicity{};            ///< the names of the designs
+  bool large_keys_store_more{};
+  bool is_quick{};
+  std::optional<BreakingPoint> breaking_point{};
+
+  /// The place of a point's design in `by_simplicity`; those without one come last.
+  std::size_t complexity_of(const Selection& point) const;
 };
 
 /// One design in one challenge. The values are those of `run`.
 struct ScorecardCell {
   /// Of several seeds, the last of these counts.
   enum class State : std::uint8_t {
-    skipped,  ///< not run, because the design fails under normal load
+    skipped,  ///< not run, because the design fails under normal load, or by --quick
     holds,
     no_result,  ///< a run ended with an error
     fails
@@ -51,9 +62,9 @@ struct ScorecardCell {
   std::optional<std::size_t> point{};  ///< its index in Ranking::points, if it has a result
   const RunRecord* run{};              ///< the worst seed's; null without a result
   std::size_t failed_seeds{};
-  /// Of the most loaded resource that serves requests, in the window.
+  /// Of the most loaded resource that serves requests, in the window, or of the fullest disk.
   double utilization{std::numeric_limits<double>::quiet_NaN()};
-  std::string resource{};  ///< its ResourceDescription::name
+  std::string resource{};  ///< its ResourceDescription::name, "disk_space" or "memory_space"
   double errors{};         ///< the error rate in the window
   double errors_before{};  ///< the error rate while it adapts; the highest of any seed
   bool loses_data{};
@@ -65,11 +76,17 @@ struct ScorecardCell {
   bool is_streaming{};
   bool is_applicable{true};  ///< see ProblemNotes
   bool guarantees_fresh_reads{};
+  double max_utilization{1 - kWantedHeadroom};
+  ChallengeStrength strength{};
 
   bool holds() const { return state == State::holds; }
-  bool has_headroom() const {
-    return holds() && (is_streaming || utilization <= 1 - kWantedHeadroom);
-  }
+  /// Space needs headroom even while data moves, so a streaming cell becomes one of its space, if
+  /// that is limited.
+  ScorecardCell for_headroom() const;
+  bool has_headroom() const;
+  bool is_limited_by_caches() const { return resource == "caches" || resource == "cache_network"; }
+  /// "CPU", "disk space"
+  std::string resource_noun() const;
 };
 
 struct ScoredDesign {
@@ -79,9 +96,10 @@ struct ScoredDesign {
   /// The index of its first failed challenge or, if it holds, of that with the least headroom.
   /// A streaming or inapplicable cell is that one only if all are.
   std::size_t limiting{};
-  bool is_baseline{};  ///< see RankingCriteria::baseline
+  bool is_baseline{};        ///< see RankingCriteria::baseline
+  std::size_t complexity{};  ///< its place in the scorecard, the simplest first
 
-  double headroom() const { return 1 - cells[limiting].utilization; }
+  double headroom() const { return 1 - cells[limiting].for_headroom().utilization; }
   bool has_headroom() const { return cells[limiting].has_headroom(); }
 };
 
@@ -97,10 +115,17 @@ struct Scorecard {
   std::vector<std::size_t> order{};  ///< all indices by the same rule, `chosen` first
 
   bool recommends() const { return result == Result::recommended || result == Result::tight; }
+  /// The simplest design that lacks headroom only in workload challenges with a strength, unless a
+  /// simpler one has headroom.
+  std::optional<std::size_t> simplest_for_weaker_challenges() const;
 };
 
 /// The cell of one run, with the verdict that judge_challenge() has stored in it.
-ScorecardCell judge_challenge_run(const RunRecord& run);
+ScorecardCell judge_challenge_run(const RunRecord& run, double headroom = kWantedHeadroom);
+
+/// The settings of `points` whose values get a scorecard each.
+std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
+                                                      const RankingCriteria& criteria);
 
 /// For rank_designs(), which has set the ranking's points and criteria. `runs` includes those
 /// without a result. Empty unless the points are challenges.

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/resources.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
+#include "sim/tools/ranking/verdict_limits.h"
 
 namespace shardsim {
 
@@ -33,11 +33,7 @@ std::string headroom_text(const ScorecardCell& cell) {
 
 /// "CPU at 38%"
 std::string peak_resource_text(const ScorecardCell& cell) {
-  std::string_view noun = "CPU";
-  for (const ResourceDescription& r : kResourceKinds) {
-    if (r.name == cell.resource && r.kind != ResourceKind::cpu) noun = r.noun;
-  }
-  return fmt::format("{} at {}%", noun, whole_percent_used(cell));
+  return fmt::format("{} at {}%", cell.resource_noun(), whole_percent_used(cell));
 }
 
 std::vector<std::size_t> challenges_in_state(const ScoredDesign& design,
@@ -47,46 +43,6 @@ std::vector<std::size_t> challenges_in_state(const ScoredDesign& design,
     if (design.cells[c].state == state) found.push_back(c);
   }
   return found;
-}
-
-nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecard& card,
-                                          const ScorecardText& text, std::size_t index) {
-  using OrderedJson = nlohmann::ordered_json;
-  const ScoredDesign& design = card.designs[index];
-  OrderedJson price = OrderedJson::array();
-  for (const PriceItem& item : text.price(index).items) {
-    price.push_back({{"metric", item.metric},
-                     {"label", item.label},
-                     {"value", json_of_number(item.value)},
-                     {"challenge", card.challenges[item.challenge]}});
-  }
-  OrderedJson cells = OrderedJson::array();
-  for (const ScorecardCell& cell : design.cells) {
-    cells.push_back({{"challenge", card.challenges[cells.size()]},
-                     {"state", cell_state_name(cell.state)},
-                     {"text", text.cell_text(cell)},
-                     {"reason", text.cell_reason(cell)},
-                     {"applicable", cell.is_applicable}});
-    if (cell.run == nullptr || !cell.point) continue;
-    cells.back().update({{"point", *cell.point},
-                         {"file", cell.run->file.substr(cell.run->file.rfind('/') + 1)},
-                         {"seed", cell.run->seed},
-                         {"seeds", ranking.points[*cell.point].runs.size()},
-                         {"failed_seeds", cell.failed_seeds},
-                         {"utilization", json_of_number(cell.utilization)},
-                         {"resource", cell.resource},
-                         {"errors", cell.errors},
-                         {"errors_before", cell.errors_before},
-                         {"streaming", cell.is_streaming},
-                         {"fresh_reads_guaranteed", cell.guarantees_fresh_reads}});
-  }
-  return {{"name", text.name(index)},
-          {"values", selection_json(design.values)},
-          {"holds", design.holds},
-          {"headroom", json_of_number(design.holds ? design.headroom() : kUnknown)},
-          {"limiting_challenge", card.challenges[design.limiting]},
-          {"price", std::move(price)},
-          {"cells", std::move(cells)}};
 }
 
 /// A caution if the recommended design comes within kWantedHeadroom of an upper SLO bound, such as
@@ -118,10 +74,11 @@ std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
 /// A caution if one seed has barely given the wanted headroom, since the placement varies with it.
 std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card) {
   constexpr double kMargin = 0.05;
+  const double wanted = ranking.criteria.notes.headroom;
   const ScoredDesign& design = card.designs[card.chosen];
   const std::optional<std::size_t> point = design.cells[design.limiting].point;
-  if (design.headroom() < kWantedHeadroom || design.headroom() >= kWantedHeadroom + kMargin ||
-      !point || ranking.points[*point].runs.size() > 1)
+  if (design.headroom() < wanted || design.headroom() >= wanted + kMargin || !point ||
+      ranking.points[*point].runs.size() > 1)
     return {};
   return "Caution: another seed may leave too little headroom; confirm it with --seeds 3";
 }
@@ -130,7 +87,9 @@ std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card
 std::string busy_streaming_caution(const Scorecard& card) {
   const ScoredDesign& design = card.designs[card.chosen];
   const auto busiest = std::ranges::max_element(design.cells, {}, &ScorecardCell::utilization);
-  if (!busiest->is_streaming || busiest->utilization <= 1 - kWantedHeadroom) return {};
+  if (!busiest->is_streaming || busiest->utilization <= busiest->max_utilization ||
+      busiest->resource.ends_with("_space"))
+    return {};
   return fmt::format(
       "Caution: the headroom omits \"{}\", with {} while data moves; "
       "--set store.rebalance.instant=true shows the load of its requests alone",
@@ -172,7 +131,8 @@ std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
 
 std::string ScorecardText::cell_reason(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped)
-    return "not run, because the design fails under normal load";
+    return r_.criteria.notes.is_quick ? "not run, because it does not decide (--quick)"
+                                      : "not run, because the design fails under normal load";
   const std::size_t seeds = cell.point ? r_.points[*cell.point].runs.size() : 0;
   if (seeds < 2 || cell.failed_seeds == 0) return cell.reason;
   return fmt::format("{} ({} of {} seeds fail)", cell.reason, cell.failed_seeds, seeds);
@@ -180,8 +140,12 @@ std::string ScorecardText::cell_reason(const ScorecardCell& cell) const {
 
 std::string_view ScorecardText::standing(std::size_t design) const {
   const ScoredDesign& d = card_.designs[design];
-  if (d.holds) return d.has_headroom() ? "holds" : "tight";
-  return challenges_in_state(d, ScorecardCell::State::fails).empty() ? "unknown" : "fails";
+  if (d.cells[d.limiting].holds()) return d.has_headroom() ? "holds" : "tight";
+  if (!challenges_in_state(d, ScorecardCell::State::fails).empty()) return "fails";
+  return r_.criteria.notes.is_quick &&
+                 challenges_in_state(d, ScorecardCell::State::no_result).empty()
+             ? "skipped"
+             : "unknown";
 }
 
 std::string ScorecardText::legend() const {
@@ -242,7 +206,7 @@ std::vector<std::size_t> ScorecardText::designs_that_hold() const {
 /// "62% headroom (CPU at 38% in "join")"
 std::string ScorecardText::describe_headroom(std::size_t design) const {
   const ScoredDesign& d = card_.designs[design];
-  const ScorecardCell& cell = d.cells[d.limiting];
+  const ScorecardCell cell = d.cells[d.limiting].for_headroom();
   const bool is_tight = !d.has_headroom() && whole_percent_used(cell) < 100;
   return fmt::format("{}{} ({}{})", is_tight ? "only " : "", headroom_text(cell),
                      peak_resource_text(cell),
@@ -269,12 +233,17 @@ std::string ScorecardText::recommendation() const {
                        is_tight ? "but is tight, " : "", headroom);
   }
   const std::vector<std::size_t> holding = designs_that_hold();
-  const char* const which = holding.size() == 1 ? "only" : is_tight ? "least loaded" : "first";
-  const bool follows_tight = !is_tight && holding[0] != card_.chosen;
+  const char* const which = holding.size() == 1 && !r_.criteria.notes.is_quick ? "only"
+                            : is_tight                                         ? "least loaded"
+                                                                               : "simplest";
+  const bool follows_tight = !is_tight && std::ranges::any_of(card_.order, [&](std::size_t d) {
+    return is_simpler_than_chosen(d) && standing(d) != "fails" && standing(d) != "unknown";
+  });
   return fmt::format(
       "Recommended{}: {}, the {} {} that holds in {}{} {}", is_tight ? ", but tight" : "", chosen,
       which, noun_, scope(),
-      follows_tight ? fmt::format(" with {:g}% to spare; it has", 100 * kWantedHeadroom) : ", with",
+      follows_tight ? fmt::format(" with {:g}% to spare; it has", 100 * r_.criteria.notes.headroom)
+                    : ", with",
       headroom);
 }
 
@@ -284,20 +253,40 @@ std::string ScorecardText::other_designs_line() const {
     const ScoredDesign& design = card_.designs[d];
     if (d == card_.chosen) continue;
     others.push_back(fmt::format("{}{} ({})", design.is_baseline ? "the baseline " : "", quoted_[d],
-                                 headroom_text(design.cells[design.limiting])));
+                                 headroom_text(design.cells[design.limiting].for_headroom())));
   }
   if (others.empty()) return {};
   return fmt::format("Also {}: {}", others.size() == 1 ? "holds" : "hold", join_with_and(others));
 }
 
-/// What stops the best of the simpler designs.
+bool ScorecardText::is_simpler_than_chosen(std::size_t design) const {
+  return card_.designs[design].complexity < card_.designs[card_.chosen].complexity;
+}
+
+/// One cause for the simplest rival that weaker challenges would save, or else for the best of the
+/// simpler ones.
 std::string ScorecardText::reason_line() const {
-  const auto rival =
-      std::ranges::find_if(card_.order, [&](std::size_t d) { return d < card_.chosen; });
-  if (rival == card_.order.end() || card_.designs[*rival].has_headroom()) return {};
-  return fmt::format(
-      "Reason: {} {}", quoted_[*rival],
-      card_.designs[*rival].holds ? "has " + describe_headroom(*rival) : describe_failure(*rival));
+  const auto best =
+      std::ranges::find_if(card_.order, [&](std::size_t d) { return is_simpler_than_chosen(d); });
+  if (best == card_.order.end() || card_.designs[*best].has_headroom()) return {};
+  std::size_t rival = card_.simplest_for_weaker_challenges().value_or(*best);
+  if (!is_simpler_than_chosen(rival)) rival = *best;
+  const ScoredDesign& design = card_.designs[rival];
+  const std::string subject = "Reason: " + quoted_[rival] + " ";
+  if (design.cells[design.limiting].holds()) return subject + "has " + describe_headroom(rival);
+  ScorecardCell cell = design.cells[design.limiting];
+  if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);
+  // Errors and latency are symptoms of a saturated resource.
+  constexpr double kNeverIdleUtilization = 0.99;
+  const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
+  cell.reason = cell.reason.substr(0, cell.reason.find(", and "));
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (failure == DesignCheck::errors && r.name == cell.resource &&
+        cell.utilization >= kNeverIdleUtilization)
+      cell.reason = r.phrase() + " is saturated";
+  }
+  return fmt::format("{}fails in {}, where {}", subject, challenge_list({design.limiting}),
+                     cell_reason(cell));
 }
 
 std::string ScorecardText::adapting_line() const {
@@ -359,7 +348,12 @@ std::vector<std::string> ScorecardText::verdict() const {
     lines = {best_by_metric_line(),
              failing.empty() ? "" : "Fails a challenge, so ranked last: " + design_list(failing)};
   } else if (card_.result != Scorecard::Result::none_holds) {
-    lines = {recommendation(), adapting_line(), other_designs_line(), reason_line()};
+    lines = {recommendation(),
+             adapting_line(),
+             other_designs_line(),
+             reason_line(),
+             close_rivals_line(r_, card_, quoted_),
+             growth_line(r_, card_)};
     const ScoredDesign& design = card_.designs[card_.chosen];
     if (!design.has_headroom() && whole_percent_used(design.cells[design.limiting]) >= 100)
       lines.emplace_back(
@@ -375,6 +369,9 @@ std::vector<std::string> ScorecardText::verdict() const {
                          designs_that_hold().empty() ? "" : " but the baseline", scope()),
              fmt::format("Closest: {} {}", chosen, describe_failure(card_.chosen))};
   }
+  lines.insert(lines.end(),
+               {cache_count_line(card_), breaking_point_line(r_.criteria.notes, card_, quoted_),
+                strengths_line(card_)});
   for (const ScorecardCell& cell : card_.designs[card_.chosen].cells) lines.push_back(cell.cause);
   lines.push_back(missing_results_line());
   // Each scorecard is also exported alone.
@@ -401,6 +398,28 @@ std::string_view cell_state_name(ScorecardCell::State state) {
   return kStates[static_cast<std::size_t>(state)];
 }
 
+std::string changing_recommendation_line(const Ranking& ranking) {
+  if (ranking.scorecards.size() < 2 || !ranking.criteria.rank_by.empty()) return {};
+  std::vector<std::pair<std::string, std::vector<std::string>>> choices;
+  for (const Scorecard& card : ranking.scorecards) {
+    const ScorecardText text{ranking, card};
+    const std::string choice =
+        !card.recommends() ? "no design"
+                           : fmt::format("\"{}\"{}", text.name(card.chosen),
+                                         card.result == Scorecard::Result::tight ? " (tight)" : "");
+    if (choices.empty() || choices.back().first != choice) choices.push_back({choice, {}});
+    choices.back().second.push_back(text.title());
+  }
+  std::vector<std::string> parts;
+  for (const auto& [choice, titles] : choices) {
+    parts.push_back(choice + (choices.size() == 1 ? " at every swept value"
+                              : titles.size() == 1
+                                  ? " at " + titles[0]
+                                  : " from " + titles.front() + " to " + titles.back()));
+  }
+  return fmt::format("Recommended: {}", fmt::join(parts, "; "));
+}
+
 RankingLines scorecard_lines(const Ranking& ranking) {
   RankingLines written{{}, {ranking.metric}};
   for (const Scorecard& card : ranking.scorecards) {
@@ -424,44 +443,13 @@ RankingLines scorecard_lines(const Ranking& ranking) {
 std::string challenge_run_line(const RunRecord& run) {
   const ChallengeOutcome* outcome = run.metrics.challenge();
   if (outcome == nullptr) return {};
-  const ScorecardCell cell = judge_challenge_run(run);
+  const ScorecardCell cell = judge_challenge_run(run).for_headroom();
   std::string line = cell.holds() ? fmt::format("Holds in \"{}\", with {} ({})", outcome->name,
                                                 headroom_text(cell), peak_resource_text(cell))
                                   : fmt::format("Fails in \"{}\": {}", outcome->name, cell.reason);
   if (cell.errors_before > 0)
     line += fmt::format("; {} errors while it adapts", format_percent(cell.errors_before));
   return line;
-}
-
-nlohmann::ordered_json scorecards_json(const Ranking& ranking) {
-  using OrderedJson = nlohmann::ordered_json;
-  using CardResult = Scorecard::Result;
-  constexpr std::array kCardResults{"recommended", "tight", "none_holds", "by_metric"};
-  OrderedJson all = OrderedJson::array();
-  for (const Scorecard& card : ranking.scorecards) {
-    const ScorecardText text{ranking, card};
-    OrderedJson designs = OrderedJson::array();
-    for (std::size_t d = 0; d < card.designs.size(); ++d)
-      designs.push_back(scored_design_json(ranking, card, text, d));
-    const auto chosen_if = [&](bool applies) {
-      return applies ? OrderedJson(text.name(card.chosen)) : OrderedJson();
-    };
-    all.push_back({{"conditions", selection_json(card.conditions)},
-                   {"title", text.title()},
-                   {"challenges", card.challenges},
-                   {"all_challenges", !ranking.criteria.omits_challenges},
-                   {"all_designs", !ranking.criteria.omits_designs},
-                   {"result", kCardResults[static_cast<std::size_t>(card.result)]},
-                   {"recommended", chosen_if(card.recommends())},
-                   {"closest", chosen_if(card.result == CardResult::none_holds)},
-                   {"verdict", text.verdict()},
-                   {"price", fmt::format("{}", fmt::join(text.price_lines(), ". "))},
-                   {"legend", text.legend()},
-                   {"designs", std::move(designs)},
-                   {"impossible_challenges", ranking.criteria.notes.impossible_challenges},
-                   {"notes", ranking.criteria.notes.lines}});
-  }
-  return all;
 }
 
 }  // namespace shardsim

@@ -24,7 +24,7 @@ class ScorecardText {
   std::string cell_text(const ScorecardCell& cell) const;
   /// The full reason, with the number of seeds that fail; empty if the design holds.
   std::string cell_reason(const ScorecardCell& cell) const;
-  /// "holds", "tight", "fails", or "unknown" if only results are missing.
+  /// "holds", "tight", "fails", "skipped" by --quick, or "unknown" if only results are missing.
   std::string_view standing(std::size_t design) const;
   std::string legend() const;  ///< what the cells show
   std::vector<std::string> verdict() const;
@@ -41,6 +41,7 @@ class ScorecardText {
   std::string describe_failure(std::size_t design) const;
   std::string recommendation() const;
   std::string other_designs_line() const;
+  bool is_simpler_than_chosen(std::size_t design) const;
   std::string reason_line() const;
   std::string adapting_line() const;
   std::string best_by_metric_line() const;
@@ -55,6 +56,9 @@ class ScorecardText {
 
 /// The name of a cell's state in JSON and CSV.
 std::string_view cell_state_name(ScorecardCell::State state);
+
+/// One sentence for several scorecards; empty for one, and under `rank_by`.
+std::string changing_recommendation_line(const Ranking& ranking);
 
 /// The verdicts and prices of all scorecards, for ranking_lines().
 RankingLines scorecard_lines(const Ranking& ranking);

@@ -8,7 +8,6 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
-#include "sim/scenario/resources.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
 
@@ -35,11 +34,8 @@ std::string scorecard_cell_values(const Json& cell) {
   const auto percent = [&](const char* name) {
     return format_percent(number_of_json(cell.at(name)).value_or(NAN));
   };
-  std::string_view resource = "CPU";
-  for (const ResourceDescription& kind : kResourceKinds) {
-    if (kind.name == cell.value("resource", "") && kind.kind != ResourceKind::cpu)
-      resource = kind.noun;
-  }
+  const std::string resource =
+      ScorecardCell{.resource = cell.value("resource", "")}.resource_noun();
   return fmt::format("peak utilization {} ({}); errors {} in the window, {} before it",
                      percent("utilization"), resource, percent("errors"), percent("errors_before"));
 }
@@ -124,6 +120,7 @@ ProblemNotes stored_problem_notes(const Json& summary, std::span<const RunRecord
   const std::vector<std::string> none;
   ProblemNotes notes{summary.value("/scorecards/0/notes"_json_pointer, none),
                      summary.value("/scorecards/0/impossible_challenges"_json_pointer, none)};
+  notes.headroom = summary.value("/scorecards/0/wanted_headroom"_json_pointer, kWantedHeadroom);
   std::map<std::string, Selection> points;  // by file name
   for (const RunRecord& run : runs) points[run.file.substr(run.file.rfind('/') + 1)] = run.point;
   for (const Json& card : summary.value("scorecards", Json::array())) {
@@ -131,6 +128,8 @@ ProblemNotes stored_problem_notes(const Json& summary, std::span<const RunRecord
       for (const Json& cell : design.at("cells")) {
         const auto point = points.find(cell.value("file", ""));
         if (point == points.end()) continue;
+        const auto strength = "/strengths"_json_pointer / cell.value("challenge", "") / "text";
+        notes.strengths[point->second].text = card.value(strength, "");
         if (!cell.value("applicable", true)) notes.inapplicable.insert(point->second);
         if (cell.value("fresh_reads_guaranteed", false))
           notes.with_fresh_reads.insert(point->second);

@@ -226,7 +226,7 @@ class ConfigFormatter {
     const auto sizes = parse_sizes(parse_json(size->value, config_.file)).value;
     if (!sizes) return {};
     return scenario_->system_part<StatedAssumptions>().deciding_costs(
-        scenario_->cluster.node.service, sizes->mean());
+        scenario_->cluster.node.service, Bytes{std::llround(sizes->bytes().mean())});
   }
 
   /// Adds the settings whose defaults follow a swept one, as quorums follow the replication factor.

@@ -267,7 +267,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
     const Observations unmeasured{.bounds = read_challenge_bounds(*config.first, ignored)};
     advice.objective.push_back(
         {.metric = kChallengeErrors, .at_most = unmeasured.allowed_error_rate()});
-    advice.objective.push_back({.metric = kChallengePeak, .at_most = 1 - kWantedHeadroom});
+    advice.objective.push_back({.metric = kChallengePeak, .at_most = 1 - config.notes.headroom});
   }
   advice.carries = advice.objective.empty();
   advice.goal = !advice.carries                     ? AdviceGoal::slo

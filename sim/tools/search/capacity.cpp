@@ -4,16 +4,19 @@
 
 #include <algorithm>
 #include <atomic>
+#include <tuple>
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
+#include "sim/scenario/stored_space.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/challenge_trials.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/sizing.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -43,6 +46,16 @@ void validate_options_for_challenges(const ConfigFile& config, const CapacityOpt
   if (!options.objective.empty() &&
       slo_list_text(options.objective) != slo_list_text(config.ranking_criteria().objective))
     throw UsageError(config.file + ": challenges take their SLO from the config; set /objective");
+}
+
+void reject_one_price_for_different_machines(const ClusterConfig& a, const ClusterConfig& b) {
+  const auto size = [](const NodeConfig& n) {
+    return std::tuple{n.servers, n.storage.memory.count, n.storage.disk_size.count};
+  };
+  if (!a.prices.node || a.prices.node != b.prices.node || size(a.node) == size(b.node)) return;
+  throw UsageError(
+      "/cluster/prices/node: nodes of different sizes have one price; give each its own, in a "
+      "design or with sweep.zip, or remove it to rank by cores");
 }
 
 std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
@@ -77,6 +90,7 @@ class CapacitySearch {
       if (has_challenges_) trials_.emplace_back(config, i, options, [this] { count_trial(); });
       const Scenario e = config.scenario(i);
       if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
+      if (options.rate) reject_one_price_for_different_machines(config.first->cluster, e.cluster);
       JsonValue open_loop = config.points[i].config;
       const bool closed_loop =
           e.study() == nullptr && build_scenario_workload(e)->closed_loop_clients() > 0;
@@ -110,9 +124,11 @@ class CapacitySearch {
     for (std::size_t i = 0; i < designs_.size(); ++i) {
       all.points.push_back(has_challenges_ ? limit_in_challenges(designs_[i], firsts[i], trials_[i])
                                            : find_capacity_across_seeds(designs_[i], firsts[i]));
-      if (options_.tell) options_.tell(format_progress_line(all.points.back()));
+      if (options_.tell && !options_.rate) options_.tell(format_progress_line(all.points.back()));
     }
+    if (options_.rate) size_each_design(firsts, all.points);
     assess_capacities(config_, options_, all);
+    recommend_sized_designs(config_, all);
     if (options_.answered) options_.answered(all);
     if (all.best == designs_.size() || !options_.explain || has_challenges_) return all;
     const Design& best = designs_[all.best];
@@ -159,11 +175,72 @@ class CapacitySearch {
   }
 
   std::string format_progress_line(const SustainedLoad& result) const {
-    const std::string found = !result.error.empty() ? result.error
-                              : options_.rate
-                                  ? format_cluster_size(result.nodes, result.nodes_per_shard)
-                                  : format_estimate(kMaxThroughput, result.limit);
+    const std::string found = result.sized.nodes > 0
+                                  ? format_cluster_size(result.sized.nodes, result.nodes_per_shard)
+                              : !result.error.empty() ? result.error
+                              : options_.rate         ? "no size has headroom"
+                                              : format_estimate(kMaxThroughput, result.limit);
     return result.values.empty() ? found : selection_text(result.values) + ": " + found;
+  }
+
+  void size_each_design(const Searches& searches, std::vector<SustainedLoad>& results) {
+    std::vector<RunRequest> requests;
+    for (std::size_t i = 0; i < designs_.size(); ++i) {
+      const auto size = [&, i](const RunOptions& options) {
+        results[i].sized = size_design(i, searches[i], results[i], options);
+        if (options_.tell) options_.tell(format_progress_line(results[i]));
+        return RunRecord{.status = RunStatus::ok};
+      };
+      requests.push_back({.id = fmt::format("size {}", i), .run = size});
+    }
+    for (const RunRecord* record : runner_.run(requests)) {
+      if (!record->error.empty()) throw_error(*record);
+    }
+  }
+
+  SizedCluster size_design(std::size_t index, const LimitSearch& search,
+                           const SustainedLoad& minimum, const RunOptions& options) {
+    const Design& design = designs_[index];
+    SizingProblem problem{.cluster = config_.scenario(design.point).cluster,
+                          .nodes_per_shard = design.probe.nodes_per_shard(),
+                          .min_nodes = min_cluster_size(design, options_.spare),
+                          .max_nodes = std::min(std::max(kMaxSearchedNodes, 2.0 * minimum.nodes),
+                                                design.probe.max_nodes()),
+                          .headroom = config_.notes.headroom,
+                          .tolerance = options_.tolerance,
+                          .passing_nodes = minimum.nodes,
+                          .failed = search.failed,
+                          .may_add_caches = has_challenges_ &&
+                                            value_at(design.config, kCacheCountSetting) == nullptr};
+    const std::vector<std::string> challenges =
+        has_challenges_ ? trials_[index].challenges() : std::vector<std::string>(1);
+    const auto challenge_of = [&](std::size_t test) {
+      return challenges[test % challenges.size()];
+    };
+    for (std::size_t test = 0; test < challenges.size() * options_.seeds; ++test) {
+      problem.tests.push_back(test);
+      if (challenge_of(test) == kNormalChallenge && challenges.size() > 1)
+        problem.normal_tests.push_back(test);
+    }
+    std::ranges::stable_sort(problem.tests, {}, [&](std::size_t test) {
+      return challenge_of(test) != minimum.limiting_challenge;
+    });
+    problem.run = [&](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
+      if (has_challenges_) return trials_[index].outcome_of(test, nodes, caches, options);
+      LimitSearch one = make_capacity_search(design, options_.spare, rate_);
+      one.test.seed = static_cast<std::uint32_t>(test);
+      one.next = nodes;
+      return try_next_cluster_size(one, options);
+    };
+    SizedCluster sized = size_with_headroom(problem);
+    // Trials count the stored data only if it is limited.
+    if (sized.nodes > 0 && std::isnan(sized.fullest_node_bytes))
+      sized.fullest_node_bytes = initial_fullest_node_bytes(
+          has_challenges_
+              ? trials_[index].scenario_at(
+                    {.challenge = challenges[0], .load = static_cast<double>(sized.nodes)}, 0)
+              : design.probe.scenario(rate_, sized.nodes, 0));
+    return sized;
   }
 
   /// A search with challenges is one request to the runner, so its progress counts its own runs.

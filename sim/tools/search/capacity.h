@@ -47,6 +47,9 @@ struct CapacityOptions {
   std::function<void(const Capacities&)> answered{};
   /// With challenges, a search ends once a passing and a failing load are within this fraction.
   double tolerance{0.05};
+  bool is_configured_rate{};  ///< `rate` is the config's own, so trials keep its load as it is
+                              ///< stated
+  std::string run_command{};  ///< "shardsim run orders", with the user's options; may be empty
 };
 
 /// One run of a search with challenges.
@@ -56,6 +59,25 @@ struct ChallengeTrial {
   double load{};          ///< requests/s, or nodes with CapacityOptions::rate
   double utilization{};   ///< of the most loaded resource
   std::string failure{};  ///< empty if the design holds
+};
+
+/// The machines with which a design has headroom in every resource and challenge, in even zones.
+struct SizedCluster {
+  std::uint32_t nodes{};         ///< 0 if no size has headroom
+  std::uint32_t normal_nodes{};  ///< the same under normal load alone; 0 if that was not tested
+  std::uint32_t zones{1};
+  double caches{};
+  bool has_searched_caches{};  ///< the default count was too low
+  double routers{};
+  double cores{};     ///< of all machines
+  double price{NAN};  ///< per month
+  /// What rules out the next smaller size, or all: "CPU", "disk space", "3% errors". Empty at the
+  /// smallest valid size.
+  std::string limit{};
+  std::string challenge{};  ///< in which it does
+  double fullest_node_bytes{NAN};
+  double space_utilization{NAN};  ///< NaN if the space is unlimited
+  bool is_recommended{};
 };
 
 /// The max throughput or minimum cluster size (the limit) of one design. Utilizations are means
@@ -89,6 +111,7 @@ struct SustainedLoad {
   std::string limiting_challenge{};
   double failing_load{NAN};
   std::vector<ChallengeTrial> challenge_trials{};  ///< in the order in which they ran
+  SizedCluster sized{};                            ///< only with CapacityOptions::rate
 
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };

@@ -14,6 +14,7 @@
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/challenge_trials.h"
 #include "sim/tools/search/cluster_size.h"
+#include "sim/tools/search/sizing_output.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -30,9 +31,13 @@ class CapacityWriter {
     doc_ = scenario_setup_summary(config_, found_.points[any_limit ? found_.best : 0].metrics,
                                   settings_searched_by_capacity(options_));
     write_slo_and_failure_assumptions();
+    const SizingOutput sizing{config_, found_, options_};
+    DataTable csv = make_results_table(true);
+    if (options_.rate) sizing.append_columns_to(csv);
     doc_.blank_line()
-        .table(make_results_table(false), TableIn::all_but_csv)
-        .table(make_results_table(true), TableIn::csv);
+        .table(options_.rate ? sizing.table() : make_results_table(false), TableIn::all_but_csv)
+        .table(std::move(csv), TableIn::csv);
+    if (options_.rate) doc_.note(sizing.legend());
     doc_.note(format_counted_noun(options_.seeds, "seed") +
               (any_limit ? describe_precision() : ""));
     doc_.append(legend_document(names_.legend())).blank_line();
@@ -40,6 +45,8 @@ class CapacityWriter {
     doc_.blank_line().append(warnings_document(found_.assessment->warnings));
     for (const SustainedLoad& c : found_.points) {
       const std::string design = has_multiple_designs() ? " for " + name_in_summary(c) : "";
+      if (c.sized.nodes > 0 && (has_multiple_designs() || !c.error.empty()))
+        continue;  // the table names its limit
       if (!c.error.empty()) {
         doc_.summary("No result" + design + ": " + c.error);
       } else if (!c.limiting_challenge.empty()) {
@@ -58,6 +65,7 @@ class CapacityWriter {
           "Estimate: no run can confirm the limit, because expensive requests are too rare or each "
           "node gets too few requests");
     if (any_limit) write_verdict();
+    if (options_.rate) doc_.append(sizing.verdict());
     return std::move(doc_);
   }
 
@@ -78,6 +86,8 @@ class CapacityWriter {
       return options_.rate ? "; each size suffices under all of them"
                            : "; ± is a 95% confidence interval";
     }
+    if (options_.rate)
+      return fmt::format("; sizes are within {:g}% (--tolerance)", 100 * options_.tolerance);
     return fmt::format(
         "; within {:g}% of the limit (--tolerance), so without headroom; CPU is that in the "
         "limiting challenge",
@@ -170,10 +180,8 @@ class CapacityWriter {
     // A unit that the column shares could round the rate up.
     if (has_challenges_ && !csv) limit = format_rate(design.limit.value);
     if (options_.rate) {
-      limit = fmt::format("{}{}", design.nodes,
-                          csv && !design.letters.empty() ? " " + design.letters : "");
-      if (!csv && design.nodes_per_shard > 1)
-        limit = format_cluster_size(design.nodes, design.nodes_per_shard);
+      limit =
+          fmt::format("{}{}", design.nodes, !design.letters.empty() ? " " + design.letters : "");
     }
     if (csv) {
       return {limit, readable_percent(design.hottest_utilisation) + " busy",
@@ -185,6 +193,12 @@ class CapacityWriter {
   }
 
   void write_best_design_details(const SustainedLoad& best) {
+    if (options_.rate) {
+      doc_.value("Minimum", fmt::format("{}, with max CPU {} and mean CPU {}",
+                                        format_cluster_size(best.nodes, best.nodes_per_shard),
+                                        format_percent(best.hottest_utilisation),
+                                        format_percent(best.live_utilization)));
+    }
     if (has_multiple_designs())
       doc_.value("Details for", design_name(best.values), Verbosity::quiet);
     const std::string unit = best.nodes_per_shard > 1 ? "shard" : "node";
@@ -272,7 +286,12 @@ class CapacityWriter {
           doc_.summary(line.text);
       }
     }
-    if (options_.rate) write_min_cluster_size();
+    // Nodes alone would favor the designs that need further machines.
+    const auto has_caches = [](const SustainedLoad& c) { return c.sized.caches > 0; };
+    const bool has_other_ranking =
+        has_multiple_designs() && (has_challenges_ || options_.is_configured_rate);
+    if (options_.rate && !has_other_ranking && std::ranges::none_of(found_.points, has_caches))
+      write_min_cluster_size();
   }
 
   void write_min_cluster_size() {

@@ -11,6 +11,7 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/sizing_output.h"
 
 namespace shardsim {
 
@@ -125,6 +126,7 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
 Json capacity_json(const ConfigFile& config, const Capacities& found,
                    const CapacityOptions& options, const std::vector<std::string>& summary) {
   Json all{{"name", config.name}, {"objective", found.objective}};
+  const SizingOutput sizing{config, found, options};
   for (const SustainedLoad& c : found.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));
     design[options.rate ? "nodes" : "rate_per_s"] = max_throughput_or_min_nodes_json(c);
@@ -142,6 +144,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
     if (!c.broken_limits.empty()) design["broken_limits"] = c.broken_limits;
     if (config.first->challenge.on)
       add_challenges_to_design_json(c, options.rate.has_value(), design);
+    if (options.rate) design["sized"] = sizing.json_of(c);
   }
   if (config.first->challenge.on) {
     all["challenges"] = config.challenges;

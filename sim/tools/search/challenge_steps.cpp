@@ -124,7 +124,10 @@ class ChallengeSteps {
     for (; highest_pass(test) == 0; step = std::min(step * step, kMaxStep)) {
       const double failed = lowest_failure();
       if ((test == failed_test_ && search_.failed->is_hopeless) || failed <= min_) return false;
-      passes(test, std::max(min_, std::min(snap(failed / step, true), step_below(failed))));
+      // Stored data tells how many more nodes it needs.
+      const double space = search_.failed->space_usage;
+      const double factor = space > 1 ? std::max(space * width_, std::sqrt(step)) : step;
+      passes(test, std::max(min_, std::min(snap(failed / factor, true), step_below(failed))));
     }
     return true;
   }

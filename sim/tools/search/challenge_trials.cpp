@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 #include <memory>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/tools/config/load_forms.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/ranking/scorecard.h"
@@ -41,6 +43,16 @@ bool fails_at_any_load(const MetricValues& run) {
          (failure == DesignCheck::data_loss && run[kChallengePeak] < kOverloadedPeak);
 }
 
+double space_usage_in(const ChallengeOutcome& cell) {
+  double usage = std::fmax(cell.space_utilization, 0);
+  for (const MeasuredBound& bound : cell.bounds) {
+    if (bound.is_upper && is_storage_imbalance_metric(bound.metric) &&
+        dimension_of_metric(bound.metric) == Dimension::bytes)
+      usage = std::max(usage, bound.usage());
+  }
+  return usage;
+}
+
 }  // namespace
 
 ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
@@ -52,6 +64,33 @@ ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std:
   if (config.resolved) return load_config(config.file, overrides, *config.registries);
   const auto file = config.folder / std::filesystem::path{config.file}.filename();
   return config_from_text(config.text, file.string(), overrides, *config.registries);
+}
+
+Scenario scenario_of_cell(const ConfigFile& config, const CellOfConfig& cell,
+                          std::vector<std::string> set, const SweepValues& trial) {
+  if (!config.challenges.empty()) {
+    set.push_back(fmt::format("/select/challenges=[{}]",
+                              compact_json_text(JsonValue::of_string(cell.challenge))));
+  }
+  // Another design may be invalid at this size.
+  if (const std::string* name = selected_value(cell.design, kPointName))
+    set.push_back(fmt::format("/select/designs=[{}]", *name));
+  const ConfigFile changed = config_with_settings(config, set, trial);
+  const auto identity = [&](Selection values) {
+    std::erase_if(values,
+                  [&](const auto& v) { return find_swept_value(trial, v.first) != nullptr; });
+    return without_challenge(values);
+  };
+  for (std::size_t i = 0; i < changed.runs(); i += changed.replications) {
+    if (changed.runs() > changed.replications &&
+        identity(changed.points[i].values) != identity(cell.design))
+      continue;
+    Scenario scenario = changed.scenario(i);
+    scenario.seed = replication_seed(scenario.seed, cell.seed);
+    return scenario;
+  }
+  throw RunError(fmt::format("{}: the search overrides what distinguishes \"{}\"", config.file,
+                             design_name(cell.design)));
 }
 
 std::size_t runs_per_design(const ConfigFile& config) {
@@ -106,9 +145,8 @@ ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
 }
 
 void ChallengeTrials::attach_to(LimitSearch& search) {
-  constexpr double kMaxNodes = 10'000;
   const double nodes = search.test.probe->nodes();
-  search.max_nodes = std::min(std::max(kMaxNodes, nodes), search.test.probe->max_nodes());
+  search.max_nodes = std::min(std::max(kMaxSearchedNodes, nodes), search.test.probe->max_nodes());
   // Few nodes move other shares of the data, so the first size is at least the configured one.
   search.next = first_load_ =
       options_.rate ? std::clamp(nodes * search.rate / configured_rate_, nodes, search.max_nodes)
@@ -119,48 +157,35 @@ void ChallengeTrials::attach_to(LimitSearch& search) {
                        .run = std::bind_front(&ChallengeTrials::run, this)};
 }
 
-Scenario ChallengeTrials::scenario_at(const ChallengeTrial& trial) const {
+Scenario ChallengeTrials::scenario_at(const ChallengeTrial& trial, std::uint32_t caches) const {
   SweepValues load;
-  load.emplace_back(
-      kSearchedRate,
-      scaled_rate_value(unit_rate_, options_.rate ? options_.rate->per_second : trial.load));
+  if (!options_.is_configured_rate)
+    load.emplace_back(
+        kSearchedRate,
+        scaled_rate_value(unit_rate_, options_.rate ? options_.rate->per_second : trial.load));
   if (options_.rate)
     load.emplace_back("/cluster/nodes", JsonValue::of_number(fmt::format("{}", trial.load)));
-  std::vector<std::string> set;
-  if (!config_.challenges.empty()) {
-    set.push_back(fmt::format("/select/challenges=[{}]",
-                              compact_json_text(JsonValue::of_string(trial.challenge))));
-  }
-  // Another design may be invalid at this size.
-  if (const std::string* name = selected_value(design_, kPointName))
-    set.push_back(fmt::format("/select/designs=[{}]", *name));
-  const ConfigFile changed = config_with_settings(config_, set, std::move(load));
-  const auto identity = [&](Selection values) {
-    std::erase_if(values, [&](const auto& v) {
-      return v.first == kSearchedRate || (options_.rate && v.first == "/cluster/nodes");
-    });
-    return without_challenge(values);
-  };
-  for (std::size_t i = 0; i < changed.runs(); i += changed.replications) {
-    if (changed.runs() > changed.replications &&
-        identity(changed.points[i].values) != identity(design_))
-      continue;
-    Scenario scenario = changed.scenario(i);
-    scenario.seed = replication_seed(scenario.seed, trial.seed);
-    return scenario;
-  }
-  throw RunError(fmt::format("{}: the search overrides what distinguishes \"{}\"", config_.file,
-                             design_name(design_)));
+  if (caches > 0)
+    load.emplace_back(kCacheCountSetting, JsonValue::of_number(std::to_string(caches)));
+  return scenario_of_cell(config_, {design_, trial.challenge, trial.seed}, {}, load);
 }
 
-LoadOutcome ChallengeTrials::run(std::size_t test, double load, const RunOptions& options) {
-  ChallengeTrial trial{.challenge = challenges_[test % challenges_.size()],
-                       .seed = static_cast<std::uint32_t>(test / challenges_.size()),
-                       .load = load};
-  LoadOutcome outcome{.load = load, .challenge = trial.challenge};
-  RunRecord record;
+ChallengeTrial ChallengeTrials::trial_of(std::size_t test, double load) const {
+  return {.challenge = challenges_[test % challenges_.size()],
+          .seed = static_cast<std::uint32_t>(test / challenges_.size()),
+          .load = load};
+}
+
+const LoadOutcome& ChallengeTrials::outcome_of(std::size_t test, double load, std::uint32_t caches,
+                                               const RunOptions& options) {
+  const auto [entry, is_new] = outcomes_.try_emplace({test, load, caches});
+  LoadOutcome& outcome = entry->second;
+  if (!is_new) return outcome;
+  const ChallengeTrial trial = trial_of(test, load);
+  outcome = {.load = load, .challenge = trial.challenge};
   try {
-    record = simulate(scenario_at(trial), options);
+    outcome.metrics =
+        std::make_shared<const MetricValues>(simulate(scenario_at(trial, caches), options).metrics);
   } catch (const UsageError& e) {
     if (finished_.empty()) throw;
     outcome.failure =
@@ -169,20 +194,36 @@ LoadOutcome ChallengeTrials::run(std::size_t test, double load, const RunOptions
     outcome.is_hopeless = options_.rate && load > first_load_;
     return outcome;
   }
-  const ScorecardCell cell = judge_challenge_run(record);
-  trial.failure = outcome.failure = cell.reason;
-  trial.utilization = outcome.utilization = cell.utilization;
-  outcome.metrics = std::make_shared<const MetricValues>(record.metrics);
-  outcome.is_hopeless = !cell.holds() && is_lighter_load_useless(outcome);
-  finished_.push_back(std::move(trial));
-  harms_.emplace_back(record.metrics.numbers()).keep_only(flag_metrics());
+  const ChallengeOutcome& cell = *outcome.metrics->challenge();
+  outcome.failure = cell.verdict.reason;
+  if (options_.rate) outcome.space_usage = space_usage_in(cell);
+  // A run that was stopped before its window has no utilization.
+  outcome.utilization =
+      std::max(std::isnan(cell.peak_utilization) ? 1 : cell.peak_utilization, outcome.space_usage);
+  outcome.is_hopeless = !outcome.passes() && is_lighter_load_useless(outcome);
   after_run_();
+  return outcome;
+}
+
+LoadOutcome ChallengeTrials::run(std::size_t test, double load, const RunOptions& options) {
+  const LoadOutcome& outcome = outcome_of(test, load, 0, options);
+  if (outcome.invalid) return outcome;
+  ChallengeTrial& trial = finished_.emplace_back(trial_of(test, load));
+  trial.failure = outcome.failure;
+  trial.utilization = outcome.utilization;
+  harms_.emplace_back(outcome.metrics->numbers()).keep_only(flag_metrics());
   return outcome;
 }
 
 bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
   const MetricValues& metrics = *failed.metrics;
   if (!options_.rate) return fails_at_any_load(metrics) || failed.utilization < kIdleUtilization;
+  if (failed.space_usage > 1) {
+    return std::ranges::any_of(outcomes_, [&](const auto& other) {
+      return other.second.challenge == failed.challenge &&
+             does_data_stay_on_one_node(failed, other.second);
+    });
+  }
   return (failed.load >= first_load_ && fails_at_any_load(metrics)) ||
          (failed.load >= 2 * first_load_ && metrics[kMeanUtilization] < kIdleUtilization);
 }

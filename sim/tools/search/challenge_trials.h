@@ -2,7 +2,9 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
@@ -10,10 +12,21 @@
 
 namespace shardsim {
 
+inline constexpr const char* kCacheCountSetting = "/store/caches/count";
+
 /// The config with further options of the form SETTING=VALUE, exactly as `run --set` reads it.
 /// For `trial`, see ConfigOverrides.
 ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
                                 SweepValues trial = {});
+
+struct CellOfConfig {
+  Selection design{};
+  std::string challenge{};
+  std::uint32_t seed{};  ///< the replication number
+};
+/// The run of one cell of config_with_settings(). Throws UsageError if these settings are invalid.
+Scenario scenario_of_cell(const ConfigFile& config, const CellOfConfig& cell,
+                          std::vector<std::string> set, const SweepValues& trial = {});
 
 /// The number of consecutive points that belong to one design: its challenges times its seeds.
 std::size_t runs_per_design(const ConfigFile& config);
@@ -40,9 +53,14 @@ class ChallengeTrials {
   const std::vector<ChallengeTrial>& finished() const { return finished_; }
   /// The flag_metrics() of a passed run, with the worst harms of all runs at its load.
   MetricValues harms_at(const LoadOutcome& passed) const;
+  const std::vector<std::string>& challenges() const { return challenges_; }
+  /// Runs a test of ChallengeTests, unless it has run before. `caches` is 0 for the config's count.
+  const LoadOutcome& outcome_of(std::size_t test, double load, std::uint32_t caches,
+                                const RunOptions& options);
+  Scenario scenario_at(const ChallengeTrial& trial, std::uint32_t caches) const;
 
  private:
-  Scenario scenario_at(const ChallengeTrial& trial) const;
+  ChallengeTrial trial_of(std::size_t test, double load) const;
   LoadOutcome run(std::size_t test, double load, const RunOptions& options);
   bool is_lighter_load_useless(const LoadOutcome& failed) const;
 
@@ -56,6 +74,7 @@ class ChallengeTrials {
   double first_load_{};
   std::vector<ChallengeTrial> finished_;
   std::vector<MetricValues> harms_;  ///< the flag_metrics() of each of `finished_`
+  std::map<std::tuple<std::size_t, double, std::uint32_t>, LoadOutcome> outcomes_;
 };
 
 }  // namespace shardsim

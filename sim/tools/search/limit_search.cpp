@@ -274,34 +274,10 @@ LoadOutcome try_cluster_size(LoadTest& test, double rate, std::uint32_t nodes,
   return outcome;
 }
 
-LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options) {
-  const LoadProbe& probe = *search.test.probe;
-  const auto nodes = static_cast<std::uint32_t>(search.next);
-  try {
-    LoadOutcome outcome = try_cluster_size(search.test, search.rate, nodes, options);
-    outcome.load = nodes;
-    if (!outcome.passes()) return outcome;
-    Observations seen{.limits = measured_limit_usage(
-                          [&](const std::string& metric) { return (*outcome.metrics)[metric]; })};
-    // The other limits flag a design at any size.
-    std::erase_if(seen.limits, [](const LimitUse& use) { return !use.kind().is_per_node; });
-    for (const FailedCheck& failed : failed_checks(seen)) outcome.failure = failed.reason;
-    for (const LimitUse& use : seen.limits) {
-      if (use.disqualifies()) outcome.slo_ratio = std::max(outcome.slo_ratio, use.usage());
-    }
-    return outcome;
-  } catch (const UsageError& e) {
-    if (nodes >= probe.nodes()) throw;
-    // A smaller cluster may lack a node that an event names. That says nothing about its load.
-    return {.load = search.next,
-            .failure = fmt::format("the config is invalid ({})", e.what()),
-            .invalid = true};
-  }
-}
-
 /// Whether no larger cluster can pass, given that none has so far.
 bool are_more_nodes_useless(const LoadOutcome& latest, const std::optional<LoadOutcome>& smaller) {
   if (latest.metrics == nullptr) return false;
+  if (latest.space_usage > 1) return smaller && does_data_stay_on_one_node(latest, *smaller);
   const double utilization = (*latest.metrics)[kMaxUtilization];
   // No size relieves routers or a quota, unless retries due to saturated nodes load them.
   if (latest.cluster_wide && utilization < 0.9) return true;
@@ -315,6 +291,11 @@ void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
     LoadOutcome outcome = try_next_cluster_size(search, options);
     const bool hopeless =
         !search.passed && !outcome.passes() && are_more_nodes_useless(outcome, search.failed);
+    if (outcome.space_usage > 1) {  // the data needs so many nodes, however idle they are
+      search.step = std::max(search.step, outcome.space_usage);
+      search.max_nodes =
+          std::max(search.max_nodes, std::min(outcome.load * search.step, kMaxSearchedNodes));
+    }
     (outcome.passes() ? search.passed : search.failed) = std::move(outcome);
     search.next = 0;
     if (!hopeless) choose_next_cluster_size(search, steps_down);
@@ -322,6 +303,36 @@ void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
 }
 
 }  // namespace
+
+LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options) {
+  const LoadProbe& probe = *search.test.probe;
+  const auto nodes = static_cast<std::uint32_t>(search.next);
+  try {
+    LoadOutcome outcome = try_cluster_size(search.test, search.rate, nodes, options);
+    outcome.load = nodes;
+    if (outcome.metrics == nullptr) return outcome;
+    Observations seen{.limits = measured_limit_usage(
+                          [&](const std::string& metric) { return (*outcome.metrics)[metric]; })};
+    // The other limits flag a design at any size.
+    std::erase_if(seen.limits, [](const LimitUse& use) { return !use.kind().is_per_node; });
+    for (const LimitUse& use : seen.limits) {
+      if (!use.kind().space.empty())
+        outcome.space_usage = std::max(outcome.space_usage, use.usage());
+    }
+    if (!outcome.passes()) return outcome;
+    for (const FailedCheck& failed : failed_checks(seen)) outcome.failure = failed.reason;
+    for (const LimitUse& use : seen.limits) {
+      if (use.disqualifies()) outcome.slo_ratio = std::max(outcome.slo_ratio, use.usage());
+    }
+    return outcome;
+  } catch (const UsageError& e) {
+    if (nodes >= probe.nodes()) throw;
+    // A smaller cluster may lack a node that an event names. That says nothing about its load.
+    return {.load = search.next,
+            .failure = fmt::format("the config is invalid ({})", e.what()),
+            .invalid = true};
+  }
+}
 
 void LimitSearch::run(const RunOptions& options) {
   if (challenges.count > 0) return find_limit_in_challenges(*this, options);

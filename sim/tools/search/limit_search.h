@@ -24,6 +24,9 @@ inline constexpr double kJustBelowBound = 1 - 2 * kDemandPrecision;
 /// A design that fails below this utilization gains nothing from less load or more nodes.
 inline constexpr double kIdleUtilization = 0.03;
 
+/// No search tries more nodes, unless the config has them.
+inline constexpr double kMaxSearchedNodes = 10'000;
+
 /// The tests that a load must all pass: each challenge under the first seed, then under the next.
 struct ChallengeTests {
   std::size_t count{};  ///< of challenges
@@ -58,6 +61,9 @@ struct LimitSearch {
   /// The max throughput or the fewest nodes; NaN if there is none.
   double limit() const { return rate == 0 ? found.rate : passed ? passed->load : NAN; }
 };
+
+/// Tests LimitSearch::next nodes, without challenges.
+LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options);
 
 /// The bound from the demand alone, to kCoarsePrecision. `first` is the result under the first
 /// seed; may be null.

@@ -27,8 +27,17 @@ struct LoadOutcome {
   std::string challenge{};  ///< empty without one, and then the following are unset
   double utilization{};     ///< of the most loaded resource
   bool is_hopeless{};       ///< it fails, and a lighter load would not help
+  /// The fullest node's data over the space or the bound for it; 0 without one. Only in a search
+  /// for the size.
+  double space_usage{};
   bool passes() const { return failure.empty(); }
 };
+
+/// Whether many more nodes have hardly relieved the fullest one, as when a single key outgrows it.
+inline bool does_data_stay_on_one_node(const LoadOutcome& larger, const LoadOutcome& smaller) {
+  return larger.load > 1.5 * smaller.load && larger.space_usage > 0.9 * smaller.space_usage &&
+         smaller.space_usage > 1;
+}
 
 /// Decides by a run whether a design sustains a rate under one seed: it meets the SLO, or else the
 /// error bound, and no queue or backlog grows.

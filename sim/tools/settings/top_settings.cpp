@@ -85,6 +85,8 @@ void SelectSettings::describe(Fields& f) {
   f.json("designs", designs, kTexts,
          "The designs to run, by the names that tables show. Default: all.");
   f.json("challenges", challenges, kTexts, "The challenges to run. Default: all.");
+  f.json("quick", quick, {.type = "true or false", .schema = R"({"type": "boolean"})"},
+         "Runs only the cells that decide the recommendation; --quick sets it.");
 }
 
 void ExpectSettings::describe(Fields& f) {
@@ -154,6 +156,12 @@ void TopSettings::describe(Fields& f) {
          "The conditions that each design must hold in: names with their workload changes, events "
          "and settings of `challenge`, as in { \"join\": { \"events\": [{ \"add_nodes\": \"10%\" "
          "}] } }. \"normal\" always comes first.");
+  f.json("strengths", strengths, kAnyObject,
+         "Strengths of challenges, by the names that they declare, as in { \"huge_customers\": "
+         "\"25%\" }. --set and --over take these names too.");
+  f.json("headroom", headroom, kBound,
+         "The share of each resource that a recommended design or cluster size leaves unused. "
+         "Default: 20%.");
   f.json("select", select, kObjectOfFields,
          "Runs only some designs or challenges; --design and --challenge set it.",
          declare_fields_with_default_values<SelectSettings>);

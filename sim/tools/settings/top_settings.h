@@ -46,6 +46,8 @@ struct TopSettings {
   const JsonValue* challenges{};  ///< read by read_challenges()
   const JsonValue* select{};      ///< read by PointSelector
   const JsonValue* origins{};     ///< read by restore_stored_origins()
+  const JsonValue* strengths{};   ///< read by apply_strength()
+  const JsonValue* headroom{};
 
   void describe(Fields& f);
 };
@@ -64,10 +66,12 @@ struct SweepSettings {
 
 inline constexpr const char* kSelectedDesigns = "/select/designs";
 inline constexpr const char* kSelectedChallenges = "/select/challenges";
+inline constexpr const char* kQuickSelection = "/select/quick";
 
 struct SelectSettings {
   const JsonValue* designs{};
   const JsonValue* challenges{};
+  const JsonValue* quick{};
 
   void describe(Fields& f);
 };

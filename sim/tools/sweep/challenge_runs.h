@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
@@ -12,10 +14,13 @@ namespace shardsim {
 /// Runner::run() for a config with challenges. The runs under normal load come first. If a design
 /// fails one of them, its other runs keep the status not_run, unless an expectation selects them.
 ///
+/// With `so_far`, which gets the recommendation early, the cells that decide it run before the
+/// others. With --quick, only those run, unless no design has headroom.
+///
 /// A part of a shared sweep knows only its own runs, so it skips fewer. The owner of the folder
 /// removes those results, so that the files do not depend on how the sweep was divided.
-std::vector<RunRecord> execute_challenge_runs(Runner& runner, const ConfigFile& config,
-                                              std::span<const std::size_t> runs,
-                                              const ResultStore& store);
+std::vector<RunRecord> execute_challenge_runs(
+    Runner& runner, const ConfigFile& config, std::span<const std::size_t> runs,
+    const ResultStore& store, const std::function<void(const std::string&)>& so_far = {});
 
 }  // namespace shardsim

@@ -229,6 +229,10 @@ SweepCost sweep_cost(const ConfigFile& config, std::span<const RunEstimate> esti
     cost.time.max_wall_s = cost.time.wall_s * cost.max_passes / cost.min_passes;
   }
   cost.time.faster = what_shortens_sweep(config, cost, shape.options.run_length.has_value());
+  const bool compares_designs = config.runs() > config.challenges.size() * config.replications;
+  if (config.challenges.size() > 1 && compares_designs && !config.notes.is_quick &&
+      config.rank_by.empty())
+    cost.time.faster = cost.time.faster.empty() ? "--quick" : "--quick, or " + cost.time.faster;
   return cost;
 }
 

@@ -14,6 +14,7 @@
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/search/limit_search.h"
+#include "sim/tools/sweep/breaking_point.h"
 #include "sim/tools/sweep/challenge_runs.h"
 #include "sim/tools/sweep/search_cost.h"
 #include "sim/tools/sweep/seed_race.h"
@@ -82,8 +83,9 @@ std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   runner.plan_runs(static_cast<double>(runs.size() * passes));
   const ResultStore store = make_result_store(config, options, folder, meter);
-  return config.challenges.empty() ? runner.run(config, runs, store)
-                                   : execute_challenge_runs(runner, config, runs, store);
+  return config.challenges.empty()
+             ? runner.run(config, runs, store)
+             : execute_challenge_runs(runner, config, runs, store, options.so_far);
 }
 
 void check_expectations_and_write_summary(const ConfigFile& config, SweepResult& sweep,
@@ -297,6 +299,9 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   ThroughputMeter meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, &folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
+  if (!config.challenges.empty())
+    sweep.breaking_point =
+        find_breaking_point(config, RankedSweep{config, sweep}.ranking, options.jobs);
   check_expectations_and_write_summary(config, sweep, options, folder);
   return sweep;
 }

@@ -40,7 +40,8 @@ struct SweepOptions {
   std::vector<Doubt> doubts{};  ///< the config's warnings, for `summary.json`
   /// Under how many seeds max throughput is measured if each point runs only once.
   std::uint32_t carried_seeds{1};
-  /// Receives the summary after one run of each point, if more runs follow; may be empty.
+  /// Receives the summary after one run of each point, or a scorecard's recommendation, if more
+  /// runs follow; may be empty.
   std::function<void(const std::string&)> so_far{};
   bool reuse_plugin_runs{};  ///< see ResultStore
   /// Add seeds only to the points that need them; the others' runs keep the status not_run.
@@ -60,6 +61,7 @@ struct SweepResult {
   std::optional<RunLength> run_length{};  ///< the length of the runs, if the sweep chose it
   double budget{kRequestBudget};          ///< what shorter runs had left of SweepOptions::budget
   bool replaced_other_settings{};  ///< the folder had results of other settings, which are gone
+  std::optional<BreakingPoint> breaking_point{};
 };
 
 /// Runs all points of a config. Each result is written into the folder at once, and `index.csv`,

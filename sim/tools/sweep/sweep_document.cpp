@@ -22,6 +22,8 @@
 #include "sim/tools/output/table_width.h"
 #include "sim/tools/output/terminal.h"
 #include "sim/tools/ranking/ranking_metric.h"
+#include "sim/tools/ranking/scorecard_text.h"
+#include "sim/tools/ranking/verdict_limits.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/sweep/advisor_hooks.h"
@@ -219,11 +221,12 @@ std::string filled_answer_template(const RankedSweep& ranked) {
   return ranked.config.answer.filled(ranked.sweep.verdicts, ranked.sweep.runs, ranked.sweep.alpha);
 }
 
-RankingCriteria criteria_of_sweep(const ConfigFile& config) {
+RankingCriteria criteria_of_sweep(const ConfigFile& config, const SweepResult& sweep) {
   RankingCriteria criteria = config.ranking_criteria();
   criteria.omits_challenges = !config.omitted_challenges.empty();
   criteria.omits_designs = !config.omitted_designs.empty();
   criteria.notes = config.notes;
+  criteria.notes.breaking_point = sweep.breaking_point;
   if (config.first->challenge.on) criteria.unswept_challenge = config.first->challenge.name;
   return criteria;
 }
@@ -244,6 +247,14 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
                               Verbosity level) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> lines = ranked.summary.lines;
+  if (std::string overview = changing_recommendation_line(ranking);
+      !overview.empty() && level != Verbosity::verbose) {
+    const Scorecard& first = ranking.scorecards[0];
+    lines = ranking.criteria.notes.lines;
+    if (std::string strengths = strengths_line(first); !strengths.empty())
+      lines.insert(lines.begin(), strengths + " (at " + design_name(first.conditions) + ")");
+    lines.insert(lines.begin(), std::move(overview));
+  }
   bool may_lack_capacity = false;
   for (const Scorecard& card : ranking.scorecards) {
     for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
@@ -255,12 +266,23 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
   const auto has_headroom = [](const Scorecard& card) {
     return card.designs[card.chosen].has_headroom();
   };
+  const auto is_mostly_idle = [](const Scorecard& card) {
+    constexpr double kIdleHeadroom = 0.75;
+    return card.recommends() && card.designs[card.chosen].headroom() > kIdleHeadroom;
+  };
+  const std::string sizing = capacity + " --fewest-nodes";
   if (may_lack_capacity && !capacity.empty() && !ranking.criteria.closed_loop &&
       std::ranges::none_of(ranking.scorecards, has_headroom)) {
+    const ScoredDesign& chosen = ranking.scorecards[0].designs[ranking.scorecards[0].chosen];
     const JsonValue* cores = value_at(ranked.config.points[0].config, "/cluster/node/servers");
-    if (cores != nullptr && !is_from_option(*cores) && cores->text == "1")
+    if (cores != nullptr && !is_from_option(*cores) && cores->text == "1" &&
+        chosen.cells[chosen.limiting].resource_noun() == "CPU")
       lines.emplace_back("These nodes have only one core; --set cores=N gives them more");
-    lines.push_back("To find the highest rate or, with --rate, the fewest nodes: " + capacity);
+    lines.push_back("To size the cluster: " + sizing);
+  } else if (!capacity.empty() && !ranking.criteria.closed_loop &&
+             ranked.config.omitted_challenges.empty() &&
+             std::ranges::all_of(ranking.scorecards, is_mostly_idle)) {
+    lines.push_back("The cluster is mostly idle. To size it: " + sizing);
   }
   if (const std::string answer = filled_answer_template(ranked); !answer.empty())
     lines.push_back("Answer: " + answer);
@@ -316,8 +338,8 @@ DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::s
 
 RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result,
                          std::vector<ConfigWarning> predicted)
-    : Assessment(assess(of_config, result.runs, criteria_of_sweep(of_config), std::move(predicted),
-                        result.alpha)),
+    : Assessment(assess(of_config, result.runs, criteria_of_sweep(of_config, result),
+                        std::move(predicted), result.alpha)),
       config(of_config),
       sweep(result),
       summary(summarize_ranking(

@@ -21,6 +21,7 @@
 #include "sim/tools/assessment/not_modeled.h"
 #include "sim/tools/assessment/reason.h"
 #include "sim/tools/config/indirect_values.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/help/setting_quantity.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/scorecard_text.h"
@@ -169,6 +170,17 @@ ConfigFile rebuild_sweep_config_from_results(const StoredResults& stored,
   return std::move(*sweep);
 }
 
+/// Removes the settings whose columns end a row, and returns them.
+std::vector<std::string> take_last_setting_columns(const ConfigFile& config,
+                                                   std::vector<std::string>& settings) {
+  if (!config.resolution) return {};
+  std::vector<std::string> last;
+  for (const std::string& setting : config.resolution->last_columns) {
+    if (std::erase(settings, setting) > 0) last.push_back(setting);
+  }
+  return last;
+}
+
 }  // namespace
 
 std::vector<std::string> compared_metrics(std::span<const std::string> metrics_with_expectations,
@@ -236,6 +248,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   }
   std::vector<std::string> settings = config.swept_settings();
   std::erase(settings, "/seed");  // each run has its own seed, which is in another column
+  const std::vector<std::string> last_settings = take_last_setting_columns(config, settings);
   // With replications, all runs of a point have its means and their confidence half-widths.
   std::vector<std::string> averaged;
   if (config.replications > 1) averaged = shown_metrics(config, sweep.runs);
@@ -256,6 +269,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
     row.push_back(dotted_name(m) + ".within");
   }
   for (const std::string& m : last) row.push_back(dotted_name(m));
+  for (const std::string& s : last_settings) row.push_back(dotted_name(s));
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const Point& p = config.points[i];
@@ -271,6 +285,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
     means[p.values].resize(2 * averaged.size());  // all runs of the point may have failed
     std::ranges::copy(means[p.values], std::back_inserter(row));
     for (const std::string& m : last) row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
+    for (const std::string& s : last_settings) row.push_back(csv_setting_value(config, p, s));
     text += csv_line(row);
   }
   return text;
@@ -326,7 +341,8 @@ std::string per_design_csv(const RankedSweep& ranked) {
     if (std::ranges::count(last, m) == 0) append_unique(metrics, m);
   }
   append_missing_names(metrics, last);
-  const std::vector<std::string> settings = ranked.config.swept_settings();
+  std::vector<std::string> settings = ranked.config.swept_settings();
+  const std::vector<std::string> last_settings = take_last_setting_columns(ranked.config, settings);
   std::vector<std::string> ranks(ranking.points.size());
   for (const RankedGroup& g : ranking.groups) {
     if (ranking.metric.empty() || ranking.conditions_only) break;
@@ -346,6 +362,7 @@ std::string per_design_csv(const RankedSweep& ranked) {
   const std::vector<IndirectValue> indirect = indirect_values(ranked.config, points);
   for (const IndirectValue& column : indirect)
     row.push_back(dotted_name(std::string{column.setting}));
+  for (const std::string& s : last_settings) row.push_back(dotted_name(s));
   const std::vector<std::string> outcomes = design_outcomes(ranking);
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < ranking.points.size(); ++i) {
@@ -363,6 +380,8 @@ std::string per_design_csv(const RankedSweep& ranked) {
     }
     row.insert(row.end() - 3 * std::ssize(last), outcomes[i]);
     for (const IndirectValue& column : indirect) row.push_back(csv_number(column.values[i]));
+    for (const std::string& s : last_settings)
+      row.push_back(csv_setting_value(ranked.config, *points[i], s));
     text += csv_line(row);
   }
   return text;

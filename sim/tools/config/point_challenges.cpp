@@ -1,0 +1,121 @@
+#include "sim/tools/config/point_challenges.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "sim/config/quantities.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/point_selection.h"
+#include "sim/tools/config/short_names.h"
+#include "sim/tools/config/strengths.h"
+#include "sim/tools/config/workload_shorthands.h"
+
+namespace shardsim {
+
+namespace {
+
+double rate_in_challenge(const NamedChallenge& challenge, double normal_per_s) {
+  const JsonValue* rate = find_swept_value(challenge.changes, kRateTarget);
+  const JsonValue* factor = find_swept_value(challenge.changes, kRateFactorSetting);
+  return (rate == nullptr ? normal_per_s : parse_rate(*rate).value.value_or(Rate{NAN}).per_second) *
+         (factor == nullptr ? 1 : parse_real(*factor).value.value_or(NAN));
+}
+
+/// Whether --set takes the name alone for this strength.
+bool has_usable_name(const DeclaredStrength& strength, const KnownSettings& known) {
+  const std::string pointer = to_json_pointer(full_setting_name(strength.name, ""));
+  return !is_from_option(strength.setting) && !known.has(pointer) &&
+         std::ranges::count(names_of_fields<TopSettings>(), pointer.substr(1)) == 0;
+}
+
+}  // namespace
+
+Selection with_challenge_name(Selection values, const std::string& name) {
+  if (!name.empty())
+    values.emplace_back(kChallengeName, compact_json_text(JsonValue::of_string(name)));
+  return values;
+}
+
+double constant_rate_of(const Point& point, const ConfigFile& config) {
+  const ReadReport report =
+      read_scenario(point.config, config.file, config.folder, *config.registries).report;
+  const auto rate = std::ranges::find(report.values, kRateTarget, &ResolvedValue::pointer);
+  if (rate == report.values.end()) return NAN;
+  return parse_rate(parse_json(rate->value, config.file)).value.value_or(Rate{NAN}).per_second;
+}
+
+std::vector<NamedChallenge> PointChallenges::read(const TopSettings& top, const JsonValue& root) {
+  if (top.challenges != nullptr) set_value(written_, "/challenges", *top.challenges);
+  set_value(written_, kStrengthsSetting,
+            top.strengths != nullptr ? *top.strengths : JsonValue::of_object());
+  return read_written(written_, root);
+}
+
+std::vector<NamedChallenge> PointChallenges::read_written(const JsonValue& written,
+                                                          const JsonValue& root) const {
+  std::vector<NamedChallenge> all;
+  if (const JsonValue* challenges = written.find("challenges"))
+    all = read_challenges(*challenges, root, known_, Scenario::setting_roles(*config_.registries),
+                          errors_);
+  check_stated_strengths(*written.find("strengths"), all, errors_);
+  return all;
+}
+
+/// 1 if the config is invalid, which its reader reports.
+double PointChallenges::write_share_of(const Point& point) const {
+  const auto [scenario, report] =
+      read_scenario(point.config, config_.file, config_.folder, *config_.registries);
+  if (!report.errors.empty() || scenario.study() != nullptr ||
+      !scenario.validation_errors().empty())
+    return 1;
+  const std::vector<double> shares = build_scenario_workload(scenario)->operation_shares();
+  double writes = 0;
+  for (std::size_t i = 0; i < shares.size(); ++i) {
+    const Access access = scenario.operations()[i].access;
+    if (access == Access::write || access == Access::read_and_write) writes += shares[i];
+  }
+  return writes;
+}
+
+std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const SweepValues& swept,
+                                                      std::vector<NamedChallenge> selected) {
+  JsonValue written = written_;
+  bool is_swept = false;
+  for (const auto& [setting, value] : swept) {
+    if (!is_setting_of_challenges(setting)) continue;
+    const std::string entry = setting.substr(0, setting.find('/', setting.find('/', 1) + 1));
+    if (!is_within(setting, kStrengthsSetting) &&
+        (value_at(written, entry) == nullptr || (entry == setting && !value.is_object()))) {
+      errors_.add(value, "/sweep", setting + " is no setting of one of the config's challenges");
+      continue;
+    }
+    set_value(written, setting, value);
+    is_swept = true;
+  }
+  if (is_swept) {
+    for (NamedChallenge& changed : read_written(written, plain.config)) {
+      const auto own = std::ranges::find(selected, changed.name, &NamedChallenge::name);
+      if (own != selected.end()) *own = std::move(changed);
+    }
+  }
+  if (config_.challenges.empty()) return selected;
+  const double normal_rate = constant_rate_of(plain, config_);
+  for (NamedChallenge& challenge : selected) {
+    const NormalLoad load{plain.config, rate_in_challenge(challenge, normal_rate),
+                          [&] { return write_share_of(plain); }};
+    ChallengeStrength strength =
+        apply_strength(challenge, *written.find("strengths"), load, errors_);
+    if (!strength.name.empty() && !has_usable_name(challenge.strength, known_)) {
+      for (std::string* text : {&strength.name, &strength.text}) text->insert(0, "strengths.");
+    }
+    config_.notes.strengths[with_challenge_name(plain.values, challenge.name)] =
+        std::move(strength);
+  }
+  const JsonValue* follows_skew = value_at(plain.config, "/workload/history/follows_skew");
+  config_.notes.large_keys_store_more = follows_skew != nullptr && follows_skew->boolean;
+  return selected;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <vector>
+
+#include "sim/tools/config/challenges.h"
+#include "sim/tools/config/config_file.h"
+
+namespace shardsim {
+
+/// In requests/s; NaN if the point has none.
+double constant_rate_of(const Point& point, const ConfigFile& config);
+
+/// The challenges of each combination of a sweep, which may vary their settings and strengths.
+class PointChallenges {
+ public:
+  PointChallenges(ConfigFile& config, const KnownSettings& known, const ConfigErrors& errors)
+      : config_(config), known_(known), errors_(errors) {}
+
+  /// Returns all challenges as they are written. `root` has the settings of a run.
+  std::vector<NamedChallenge> read(const TopSettings& top, const JsonValue& root);
+  /// Applies `swept` and the strengths to the `selected` challenges of the point `plain`, and adds
+  /// the strengths to the config's notes.
+  std::vector<NamedChallenge> of_point(const Point& plain, const SweepValues& swept,
+                                       std::vector<NamedChallenge> selected);
+
+ private:
+  std::vector<NamedChallenge> read_written(const JsonValue& written, const JsonValue& root) const;
+  double write_share_of(const Point& point) const;
+
+  ConfigFile& config_;
+  const KnownSettings& known_;
+  ConfigErrors errors_;
+  JsonValue written_{JsonValue::of_object()};  ///< `challenges` and `strengths`
+};
+
+/// A copy of a point's values with the name of its challenge, if that has one.
+Selection with_challenge_name(Selection values, const std::string& name);
+
+}  // namespace shardsim

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/tools/help/explainer.h"
+
+namespace shardsim {
+
+/// The distinct challenges of the built-in problems that have this name, or a strength of this
+/// name.
+std::vector<Explanation> explain_challenges(const std::string& name, const Registries& registries);
+
+}  // namespace shardsim

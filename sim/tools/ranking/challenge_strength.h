@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/tools/values/selection.h"
+
+namespace shardsim {
+
+/// The one quantity that says how hard a challenge is.
+struct ChallengeStrength {
+  enum class Unit : std::uint8_t { number, share, per_s };
+  std::string name{};     ///< for --set; empty if the challenge declares no strength
+  std::string meaning{};  ///< "the largest customer has {} of the requests"
+  double value{};
+  Unit unit{};
+  bool is_of_workload{};
+  /// "huge_customers=50% (6.00k ops/s)", or what a user's challenge without a strength changes.
+  std::string text{};
+
+  /// "50%", which --set accepts.
+  std::string value_text() const;
+  std::string assignment() const { return name + "=" + value_text(); }
+  /// `meaning` with the value, after a `qualifier` such as "up to ".
+  std::string clause(const std::string& qualifier = {}) const;
+};
+
+/// Up to where a design keeps its headroom. Each value is from full runs that held.
+struct BreakingPoint {
+  Selection design{};
+  std::vector<ChallengeStrength> strengths{};  ///< all must apply; empty if none were found
+  std::uint32_t cores{};  ///< per node, instead of weaker challenges; 0 if cores do not help
+  bool is_lower_bound{};  ///< no higher strength has failed
+};
+
+}  // namespace shardsim

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "sim/tools/ranking/ranking.h"
+
+// The lines of a verdict that say what it rests on, and where it changes. Each is empty if it does
+// not apply. `names` are those of the scorecard's designs, as a sentence quotes them.
+
+namespace shardsim {
+
+std::string strengths_line(const Scorecard& card);
+std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card,
+                                std::span<const std::string> names);
+
+struct ScatterLimit {
+  double load_factor{kInfinite};  ///< at which the seeks of scatter-gathers alone take the headroom
+  std::size_t challenge{};
+};
+ScatterLimit growth_limit_of(const Ranking& ranking, const ScoredDesign& design);
+std::string growth_line(const Ranking& ranking, const Scorecard& card);
+
+/// Names the simpler designs that only just lack headroom under one seed.
+std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
+                              std::span<const std::string> names);
+/// Names the count of cache machines if the chosen design lacks headroom in them.
+std::string cache_count_line(const Scorecard& card);
+
+}  // namespace shardsim

@@ -1,0 +1,220 @@
+#include "sim/tools/search/sizing.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <numeric>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/products/products.h"
+#include "sim/tools/ranking/design_price.h"
+#include "sim/tools/search/cluster_size.h"
+
+namespace shardsim {
+
+namespace {
+
+struct SizeTrial {
+  LoadOutcome outcome{};
+  bool has_headroom{};
+  double utilization{};  ///< of what needs headroom
+  std::string limit{};   ///< see SizedCluster
+  bool is_of_caches{};
+};
+
+SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
+  SizeTrial trial{outcome};
+  if (outcome.metrics == nullptr) return trial;
+  if (outcome.metrics->challenge() == nullptr) {
+    const BusiestPart busiest = throughput_bottleneck(*outcome.metrics);
+    trial.utilization = std::max(busiest.busy, outcome.space_usage);
+    trial.has_headroom = outcome.passes() && trial.utilization <= 1 - headroom;
+    trial.limit = trial.utilization <= 1 - headroom    ? outcome.failure
+                  : outcome.space_usage > busiest.busy ? "stored data"
+                  : busiest.name == "node"             ? "CPU"
+                                                       : std::string{busiest.name};
+    return trial;
+  }
+  const RunRecord run{.status = RunStatus::ok, .metrics = *outcome.metrics};
+  ScorecardCell cell = judge_challenge_run(run, headroom);
+  if (cell.holds()) cell = cell.for_headroom();
+  const bool is_busy = cell.utilization > cell.max_utilization;
+  return {outcome, cell.has_headroom(), cell.utilization,
+          is_busy ? cell.resource_noun() : cell.brief_reason,
+          is_busy && cell.is_limited_by_caches()};
+}
+
+class ClusterSizer {
+ public:
+  explicit ClusterSizer(const SizingProblem& problem) : p_(problem) {}
+
+  SizedCluster size() {
+    if (p_.failed) limit_ = judge_size_trial(*p_.failed, p_.headroom);
+    const std::uint32_t smallest = round_up(p_.min_nodes);
+    SizedCluster sized{.zones = zones_};
+    if (limit_.is_of_caches && p_.may_add_caches) {
+      limit_ = {};
+      sized.nodes =
+          smallest_size(p_.tests, smallest,
+                        round_up(p_.passing_nodes > 0 ? std::min(p_.passing_nodes, p_.cluster.nodes)
+                                                      : p_.cluster.nodes));
+    } else if (p_.passing_nodes > 0) {
+      sized.nodes = smallest_size(p_.tests, round_up(p_.passing_nodes), round_up(p_.passing_nodes));
+    }
+    sized.limit = limit_.limit;
+    sized.challenge = limit_.outcome.challenge;
+    if (sized.nodes > 0) count_machines(sized);
+    if (!p_.normal_tests.empty() && (sized.nodes > 0 || sized.challenge != kNormalChallenge))
+      sized.normal_nodes = smallest_size(
+          p_.normal_tests, smallest, sized.nodes > 0 ? sized.nodes : round_up(p_.cluster.nodes));
+    return sized;
+  }
+
+ private:
+  std::uint32_t round_up(double nodes) const { return round_up_to_whole_shards(nodes, unit_); }
+
+  const SizeTrial& trial(std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
+    const auto [entry, is_new] = trials_.try_emplace({test, nodes, caches});
+    if (is_new) entry->second = judge_size_trial(p_.run(test, nodes, caches), p_.headroom);
+    return entry->second;
+  }
+
+  /// Keeps more caches only if they then are no longer the limit; one hot key stays on one cache.
+  const SizeTrial& trial_with_enough_caches(std::size_t test, std::uint32_t nodes) {
+    constexpr int kMaxSteps = 4;
+    const SizeTrial* last = &trial(test, nodes, caches_);
+    for (int step = 0;
+         step < kMaxSteps && p_.may_add_caches && !last->has_headroom && last->is_of_caches;
+         ++step) {
+      const double factor = last->outcome.passes() ? last->utilization / (1 - p_.headroom) : 2;
+      const std::uint32_t caches =
+          round_up_to_whole_shards(factor * (*last->outcome.metrics)[kCacheMachineCount], zones_);
+      last = &trial(test, nodes, caches);
+      if (!last->is_of_caches && !last->outcome.invalid) caches_ = caches;
+    }
+    return trial(test, nodes, caches_);
+  }
+
+  /// The smallest size from `lowest` on that passes one test; 0 if more nodes stop helping. The
+  /// first runs assume that utilization is inversely proportional to the nodes.
+  std::uint32_t smallest_size_for(std::size_t test, std::uint32_t lowest, std::uint32_t first) {
+    constexpr int kPredictedRuns = 3;
+    std::uint32_t passed = 0;
+    std::uint32_t nodes = first;
+    double earlier_utilization = HUGE_VAL;
+    for (int runs = 1; nodes <= p_.max_nodes; ++runs) {
+      const SizeTrial& last = trial_with_enough_caches(test, nodes);
+      if (last.has_headroom) {
+        passed = nodes;
+      } else {
+        lowest = nodes + unit_;
+        limit_ = last;
+      }
+      if (passed > 0 && (passed <= lowest || passed <= (1 + p_.tolerance) * (lowest - unit_)))
+        return passed;
+      const bool is_busy = last.utilization > 1 - p_.headroom;
+      const bool has_improved = is_busy && last.utilization < 0.9 * earlier_utilization;
+      if (passed == 0 && runs > kPredictedRuns + 2 && !has_improved) break;
+      earlier_utilization = last.utilization;
+      double aim = nodes * last.utilization / (1 - p_.headroom);
+      if (runs > kPredictedRuns || !(last.has_headroom || is_busy))
+        aim = passed > 0              ? (lowest + passed - unit_) / 2.0
+              : runs > kPredictedRuns ? 2.0 * nodes
+                                      : lowest;
+      nodes = std::max(
+          lowest, round_up(std::fmin(aim, passed > 0 ? passed - unit_ : p_.max_nodes - unit_ + 1)));
+    }
+    return 0;
+  }
+
+  /// Balance is not monotonic in the size, so all tests run at the final one.
+  std::uint32_t smallest_size(const std::vector<std::size_t>& tests, std::uint32_t lowest,
+                              std::uint32_t first) {
+    constexpr int kMaxRounds = 12;
+    std::uint32_t nodes = smallest_size_for(tests[0], lowest, std::max(lowest, first));
+    for (int round = 0; round < kMaxRounds && nodes > 0; ++round) {
+      const auto failed = std::ranges::find_if(
+          tests, [&](std::size_t test) { return !trial(test, nodes, caches_).has_headroom; });
+      if (failed == tests.end()) return nodes;
+      nodes = smallest_size_for(*failed, nodes, nodes);
+    }
+    return 0;
+  }
+
+  void count_machines(SizedCluster& sized) {
+    const auto highest = [&](const char* metric) {
+      double value = NAN;
+      for (const std::size_t test : p_.tests)
+        value = std::fmax(value, (*trial(test, sized.nodes, caches_).outcome.metrics)[metric]);
+      return value;
+    };
+    const ClusterConfig& cluster = p_.cluster;
+    sized.fullest_node_bytes = std::fmax(highest(kFullestNodeBytes), highest(kMaxStoredBytes));
+    for (const std::size_t test : p_.tests) {
+      const double usage = trial(test, sized.nodes, caches_).outcome.space_usage;
+      if (usage > 0) sized.space_utilization = std::fmax(sized.space_utilization, usage);
+    }
+    sized.caches = std::fmax(highest(kCacheMachineCount), 0);
+    sized.has_searched_caches = caches_ > 0;
+    if (cluster.routers.is_on()) {
+      sized.routers = cluster.routers.count.value_or(round_up_to_whole_shards(
+          std::fmax(highest(kRouterCores), 0) / (1 - p_.headroom) / cluster.routers.cores, zones_));
+    }
+    double node_cores = 0;
+    for (std::uint32_t n = 0; n < sized.nodes; ++n)
+      node_cores += cluster.class_of_node(n).servers.value_or(cluster.node.servers);
+    const double cache_cores = std::fmax(highest(kCacheMachineCores), 0);
+    const double router_cores = sized.routers * cluster.routers.cores;
+    sized.cores = node_cores + cache_cores + router_cores;
+    const double per_core = cluster.prices.node.value_or(NAN) / cluster.node.servers;
+    sized.price =
+        per_core * node_cores +
+        (cluster.prices.cache ? *cluster.prices.cache * sized.caches : per_core * cache_cores) +
+        (cluster.prices.router ? *cluster.prices.router * sized.routers : per_core * router_cores);
+  }
+
+  const SizingProblem& p_;
+  const std::uint32_t zones_{p_.cluster.product->is_unsharded
+                                 ? 1
+                                 : p_.cluster.topology.regions * p_.cluster.topology.zones};
+  const std::uint32_t unit_{std::lcm(zones_, p_.nodes_per_shard)};
+  std::uint32_t caches_{};
+  SizeTrial limit_;  ///< the last without headroom
+  std::map<std::tuple<std::size_t, std::uint32_t, std::uint32_t>, SizeTrial> trials_;
+};
+
+}  // namespace
+
+SizedCluster size_with_headroom(const SizingProblem& problem) {
+  return ClusterSizer{problem}.size();
+}
+
+void recommend_sized_designs(const ConfigFile& config, Capacities& found) {
+  const Ranking& ranking = found.assessment->ranking;
+  std::map<Selection, std::vector<SustainedLoad*>> by_workload;
+  bool has_prices = true;
+  for (SustainedLoad& design : found.points) {
+    const DesignFlag flag = ranking.flags[ranking.index_of(design.values)];
+    if (design.sized.nodes == 0 || (flag != DesignFlag::none && flag != DesignFlag::no_value))
+      continue;
+    Selection workload = design.values;
+    std::erase_if(workload, [&](const auto& v) { return !ranking.criteria.is_condition(v.first); });
+    by_workload[workload].push_back(&design);
+    has_prices = has_prices && !std::isnan(design.sized.price);
+  }
+  const auto cost = [&](const SustainedLoad* d) {
+    return has_prices ? d->sized.price : d->sized.cores;
+  };
+  for (const auto& [workload, designs] : by_workload) {
+    const double limit = (1 + config.matters) * cost(std::ranges::min(designs, {}, cost));
+    const auto rank = [&](const SustainedLoad* d) {
+      return std::tuple{cost(d) > limit, config.notes.complexity_of(d->values), cost(d)};
+    };
+    std::ranges::min(designs, {}, rank)->sized.is_recommended = true;
+  }
+}
+
+}  // namespace shardsim

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "sim/tools/search/load_trial.h"
+
+// From the bare minimum of nodes to the machines that leave headroom, and the cheapest design.
+
+namespace shardsim {
+
+struct SizingProblem {
+  ClusterConfig cluster{};
+  std::uint32_t nodes_per_shard{1};
+  std::uint32_t min_nodes{};  ///< the smallest valid size
+  double max_nodes{};
+  double headroom{};
+  double tolerance{};  ///< see CapacityOptions
+  /// The closest runs of the search for the bare minimum.
+  std::uint32_t passing_nodes{};  ///< 0 if none has passed
+  std::optional<LoadOutcome> failed{};
+  /// A size must pass all tests. The likely limit comes first.
+  std::vector<std::size_t> tests{};
+  std::vector<std::size_t> normal_tests{};
+  bool may_add_caches{};
+  /// `caches` is 0 for the config's count.
+  std::function<LoadOutcome(std::size_t test, std::uint32_t nodes, std::uint32_t caches)> run{};
+};
+
+SizedCluster size_with_headroom(const SizingProblem& problem);
+
+/// For each workload, marks the simplest design within `matters` of the lowest price or, unless all
+/// have a price, of the fewest cores. A flagged design is never recommended.
+void recommend_sized_designs(const ConfigFile& config, Capacities& found);
+
+}  // namespace shardsim

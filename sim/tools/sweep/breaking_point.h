@@ -1,0 +1,17 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "sim/tools/config/config_file.h"
+#include "sim/tools/ranking/ranking.h"
+
+namespace shardsim {
+
+/// Runs a few further cells to find the strengths and cores with which the simplest rival suffices.
+/// Without such a rival, it raises the first workload challenge of the recommended design. Nullopt
+/// for a selection, for several scorecards, and if nothing helps.
+std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const Ranking& ranking,
+                                                 std::uint32_t jobs);
+
+}  // namespace shardsim
