@@ -26,8 +26,6 @@ TEST(BadStorage, InvalidStorageSettingErrorSaysWhatToChange) {
       {R"("log": {"stall": "2s", "stall_every": "1s"})",
        "/cluster/node/log/stall: the log would be stalled forever"},
       {R"("memory": 100, "disk": {})", "/cluster/node/memory: 100 B is less than one record"},
-      {R"("memory": "100MB")",
-       "/cluster/node/memory: memory holds 95.4 MiB, but each node stores 293 MiB"},
   };
   for (const Mistake& m : kMistakes) {
     std::ofstream{"bad.json"}

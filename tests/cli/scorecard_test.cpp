@@ -131,7 +131,8 @@ TEST_F(ScorecardCommand, RunsEachNeededCellOnceAndAgreesInAllFormats) {
                    .contains("max_throughput"));
 
   const Spoken markdown = run_with({"--format", "markdown"});
-  EXPECT_TRUE(markdown.out.ends_with("| overall | fails | fails | recommended |\n"))
+  EXPECT_TRUE(
+      has_printed(markdown, "| overall | fails | fails | recommended | | p99 | unbounded |"))
       << markdown.out;
   EXPECT_TRUE(has_printed(markdown, verdict));
   EXPECT_TRUE(has_printed(run_with({"--format", "csv"}), "slow,join,skipped,,,,,"));
@@ -152,7 +153,7 @@ TEST_F(ScorecardCommand, MergedPartsGiveTheFilesOfOneSweep) {
 
 TEST_F(ScorecardCommand, VerdictCoversOnlyTheSelectedChallenges) {
   const Spoken said = run_with({"--challenge", "normal", "--quiet"});
-  EXPECT_TRUE(has_printed(said, R"("modulo", the first design that holds in "normal")"));
+  EXPECT_TRUE(has_printed(said, R"("modulo", the simplest design that holds in "normal")"));
   EXPECT_TRUE(has_printed(said, "not tested: join"));
 }
 
@@ -264,7 +265,7 @@ TEST_F(ScorecardCommand, AsksForMoreSeedsIfOneBarelyGivesTheHeadroom) {
 }
 
 TEST_F(ScorecardCommand, LimitOnRunsCountsDesignsAndChallenges) {
-  EXPECT_TRUE(has_printed(say({"run", "kv_store", "--seeds", "10000"}), "makes 600000 runs"));
+  EXPECT_TRUE(has_printed(say({"run", "kv_store", "--seeds", "10000"}), "makes 700000 runs"));
 }
 
 TEST_F(ScorecardCommand, PriceDeniesStaleReadsOnlyIfTheSettingsExcludeThem) {

@@ -140,10 +140,10 @@ TEST_F(Shorthands, InvalidDataSizeIsRejected) {
   const std::string at = "c.json:1: /workload/data_size: ";
   EXPECT_EQ(error(R"("workload": {"data_size": "1GiB", "keys": {"count": 7}})"),
             at + "conflicts with /workload/keys/count; keep only one");
-  EXPECT_EQ(error(R"("data_size": "1GiB", "system": "orders")"),
-            at + R"(only "system": "kv_store" supports it; remove it)");
+  EXPECT_EQ(error(R"("data_size": "1GiB", "system": "table")"),
+            at + R"(the system "table" does not support it; remove it)");
   EXPECT_EQ(error(R"("data_size": "1GiB", "workload": {"trace": {"file": "t.csv"}})"),
-            at + "a trace has its own keys (/workload/trace); remove it");
+            at + "the file has its own keys (/workload/trace); remove it");
   EXPECT_TRUE(error(R"("data_size": "lots")").starts_with(at + R"("lots" is not a size)"));
   EXPECT_TRUE(error(R"("data_size": 0)").starts_with(at + "0 is less than one replicated record"));
 }

@@ -42,7 +42,8 @@ INSTANTIATE_TEST_SUITE_P(Of, SixProblems, testing::ValuesIn(kDesignProblems),
 
 TEST_P(SixProblems, ShareTheirStoreClientsAndFaults) {
   const nlohmann::json first = kDesignProblems[0].json();
-  const nlohmann::json problem = GetParam().json();
+  nlohmann::json problem = GetParam().json();
+  problem.at("clients").erase("batch_timeout");  // only some systems have batch work
   for (const char* section : {"store", "clients", "slo"})
     EXPECT_EQ(problem.at(section), first.at(section));
   for (const char* fault :

@@ -51,18 +51,18 @@ constexpr const char* kJoin = R"("events": [{ "add_nodes": "25%" }])";
 constexpr const char* kSlowMigration = R"("store": { "rebalance": { "throttle": "1KB" } })";
 
 TEST(ChallengeVerdict, LimitsAreInclusiveAndTheWorstFailureNamesTheCell) {
-  ChallengeMetrics run{
-      .requests = 1000, .errors = 1, .peak_utilization = 0.34, .moved = 0.2, .ideal_moved = 0.1};
+  ChallengeMetrics run{.peak_utilization = 0.34,
+                       .seen = {.error_rate = 0.001, .moved = 0.2, .ideal_moved = 0.1}};
   EXPECT_EQ(judge_challenge(run).cell, "34%");
-  run.moved = 0.05;
+  run.seen.moved = 0.05;
   EXPECT_TRUE(judge_challenge(run).holds());
-  run.moved = 0.049;
+  run.seen.moved = 0.049;
   EXPECT_EQ(judge_challenge(run).cell, "moves 4.9%");
-  run.errors = 2;
+  run.seen.error_rate = 0.002;
   EXPECT_EQ(judge_challenge(run).cell, "0.2% errors");
   EXPECT_EQ(judge_challenge(run).reason,
             "0.2% of the requests fail, and 4.9% of the data moves, less than half the ideal 10%");
-  EXPECT_EQ(judge_challenge({}).failure, DesignCheck::no_requests);
+  EXPECT_EQ(judge_challenge({.seen = {.has_requests = false}}).failure, DesignCheck::no_requests);
 }
 
 // Each zone has one replica, so its two nodes share 1,000 writes/s at 500 us until one has left.
@@ -90,8 +90,34 @@ TEST(ChallengeRun, MeasuresTheWindowWhateverTheDuration) {
   EXPECT_EQ(metrics["timeline"]["failed"].size(), 30u);
 }
 
+TEST(ChallengeVerdict, RareOperationThatMostlyFailsCountsButOneStrayFailureDoesNot) {
+  ChallengeMetrics run{
+      .seen = {.error_rate = 1e-4, .operations = {{"write", 1e5, 0}, {"across", 10, 1}}}};
+  EXPECT_TRUE(judge_challenge(run).holds());
+  run.seen.operations[1].errors = 9;
+  EXPECT_EQ(judge_challenge(run).reason, "9 of the 10 across requests fail");
+}
+
+// The node is down for 4 of the window's 400 ms.
+TEST(ChallengeRun, BoundOnErrorsReplacesTheDefault) {
+  const std::string crash =
+      R"("events": [{ "at": "300ms", "crash": [0], "for": "4ms" }], "clients": { "timeout": "20ms" })";
+  EXPECT_EQ(challenge_with({crash})["failure"], "errors");
+  EXPECT_EQ(challenge_with({crash, R"("challenge": { "slo": ["failed < 5%"] })"})["reason"], "");
+}
+
+// 200,000 requests/s fill the 12,000 slots within 70 ms, and none times out in the run.
+TEST(ChallengeRun, FullQueuesOfTheWholeClusterEndTheRun) {
+  const Json run =
+      challenge_with({kTwelveNodes, rate(200'000), R"("store": { "replication": { "replicas": 1 } },
+    "challenge": { "adapt": "0s", "window": "100ms" })"});
+  EXPECT_EQ(run["reason"], "over half of all queue slots are full");
+  EXPECT_LT(run["window_end_s"], 0.13);
+  EXPECT_EQ(run["extra_s"], 0);
+}
+
 TEST(ChallengeVerdict, AnyRefusedCallFails) {
-  EXPECT_EQ(judge_challenge({.requests = 1, .refused = 1e-4}).failure, DesignCheck::refused);
+  EXPECT_EQ(judge_challenge({.seen = {.refused = 1e-4}}).failure, DesignCheck::refused);
 }
 
 TEST(ChallengeRun, BrokenLimitFailsInTheRunsOwnVerdict) {

@@ -343,9 +343,11 @@ TEST_P(HotKeyMatrix, WritesInvalidateTheirZoneAndMakeOtherZonesStale) {
   const bool is_tweet = std::string_view{row_.read} == "tweet";
   const std::string mix =
       fmt::format(R"("{}": 0.9, "{}": 0.1)", is_tweet ? "user" : row_.read, row_.write);
+  // An asynchronous index would be stale without any cache.
   const auto counters = [&](const char* zones) {
     return run(row_, mitigation(row_, "front_cache", R"(, "ttl": "1h")"), mix,
-               {"workload.arrivals.rate=20", "duration=202s", zones})["mitigations"]["front_cache"];
+               {"workload.arrivals.rate=20", "duration=202s", zones,
+                "video.by_tag=global"})["mitigations"]["front_cache"];
   };
   const Json one_zone = counters("cluster.topology.zones=1");
   EXPECT_EQ(one_zone["stale_reads"], 0);

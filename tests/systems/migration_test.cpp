@@ -40,13 +40,15 @@ constexpr const char* kOnePointPerDevice =
     R"("window": "2h", "retention": "2h", "interval": "2h", "resolution": "2h", "compression": 1)";
 
 // A view counter and a dashboard row have 16 bytes, an entry of a video index has 100, and a
-// timeline has 800 entries of 20 bytes, as has the one entry of a follower list.
+// user takes 20 bytes for each end of 20 edges, and in the timeline for 2 tweets of 20 followees.
 constexpr std::array kDesigns{
     Design{"kv_store", "kv_store", nullptr, "get", kValue* kKeys},
     Design{"time_series", "time_series", kOnePointPerDevice, "last", kValue* kKeys},
-    Design{"feed", "feed", R"("fan_out": "read", "page": 2)", "tweet", (2 * kValue + 20) * kKeys},
-    Design{"feed_with_timelines", "feed", R"("fan_out": "write", "page": 2)", "tweet",
-           (2 * kValue + 800 * 20 + 20) * kKeys},
+    Design{"feed", "feed", R"("fan_out": "read", "page": 2, "followers": { "mean": 20 })", "tweet",
+           (2 * kValue + 2 * 20 * 20) * kKeys},
+    Design{"feed_with_timelines", "feed",
+           R"("fan_out": "write", "page": 2, "followers": { "mean": 20 })", "tweet",
+           (2 * kValue + 2 * 20 * 20 + 20 * 2 * 20) * kKeys},
     Design{"video", "video", "", "get", (kValue + 16) * kKeys},
     Design{"video_with_index", "video",
            R"("by_creator": "global", "creators": 20000, "creator_exponent": 0)", "get",

@@ -383,6 +383,8 @@ TEST(TableAgainstOrders, GenericTableMatchesMaxThroughputOfOrdersSystemForEachSh
     ConfigOverrides overrides;
     overrides.set = std::move(settings);
     overrides.set.emplace_back("duration=4s");
+    // A large customer has more rows to list in the table, but the mean number in `orders`.
+    overrides.set.emplace_back("service.read_kib=0s");
     const ConfigFile config = load_config(source_path("configs/") + file, overrides, built_in());
     std::vector<double> all;
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {

@@ -205,7 +205,7 @@ TEST(WorkloadSection, ContradictorySettingsAreRejected) {
 TEST(WorkloadSection, ValuesOutOfRangeAreErrors) {
   for (const char* json :
        {R"({ "arrivals": { "rate": 0 } })", R"({ "arrivals": { "rate": -1 } })",
-        R"({ "keys": { "count": 0 } })", R"({ "keys": { "count": "11G" } })",
+        R"({ "keys": { "count": 0 } })", R"({ "keys": { "count": "101T" } })",
         R"({ "keys": { "distribution": { "zipf": -1 } } })",
         R"({ "keys": { "distribution": { "zipf": 11 } } })",
         R"({ "keys": { "distribution": { "hotspot": { "hot_keys": 0 } } } })",

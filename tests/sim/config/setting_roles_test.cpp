@@ -28,7 +28,8 @@ TEST(SettingRoles, EverySettingHasARole) {
 }
 
 TEST(SettingRoles, EveryDeclaredRoleNamesASetting) {
-  const std::vector<std::string> settings = pointers_of_run_settings();
+  std::vector<std::string> settings = pointers_of_run_settings();
+  settings.insert(settings.end(), {"/challenges", "/strengths"});  // a sweep can vary these too
   const SettingRoles roles = Scenario::setting_roles(built_in());
   for (const auto& [pointer, role] : roles.declared()) {
     EXPECT_GT(std::ranges::count(settings, pointer), 0) << pointer;

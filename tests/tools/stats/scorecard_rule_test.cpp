@@ -27,7 +27,8 @@ class ScorecardRule : public testing::Test {
     return {.requests = 1000,
             .errors = errors_per_1000,
             .peak_utilization = utilization,
-            .peak_resource = "cpu"};
+            .peak_resource = "cpu",
+            .seen = {.error_rate = static_cast<double>(errors_per_1000) / 1000}};
   }
 
   /// Adds a run in each of the first challenges.
@@ -87,7 +88,7 @@ TEST_F(ScorecardRule, WithoutHeadroomTheLeastLoadedIsTight) {
 
 TEST_F(ScorecardRule, ClosestHoldsMostOftenThenKeepsItsDataThenHasFewerErrors) {
   ChallengeMetrics loss = loaded(0.1);
-  loss.loss = "acknowledged writes: 1";
+  loss.seen.loss = "acknowledged writes: 1";
   add("fails twice", {loaded(0.3), loaded(1, 2), loaded(1, 2)});
   add("loses data", {loaded(0.3), loss, loaded(0.3)});
   add("many errors", {loaded(0.3), loaded(1, 500), loaded(0.3)});
