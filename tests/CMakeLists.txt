@@ -210,7 +210,7 @@ if(TARGET shardsim_cli)
                                                       $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6 7 8)
   foreach(topic checks stored_data real_costs strengths sizing)
     add_test(NAME problems.${topic} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/problems/${topic}.py $<TARGET_FILE:shardsim_cli>)
-    set_tests_properties(problems.${topic} PROPERTIES LABELS "cli;medium" TIMEOUT 900)
+    set_tests_properties(problems.${topic} PROPERTIES LABELS "property;medium" TIMEOUT 900)
   endforeach()
   set_tests_properties(cli.EveryCommandMakesEveryStatement random.RelationsHoldOnAllSystems random.CellsAgreeWithLongRuns
                        random.RelationsHoldForMaxThroughput PROPERTIES LABELS "property;medium" TIMEOUT 600)

@@ -10,7 +10,7 @@ class Checks(CommandTest):
         large = {"nodes": 6, "cores": 32, "devices": "700k", "challenge.window": "500ms"}
         self.assertEqual(self.cell(config, "device", "batch queries", **large)["challenge"]["cell"], "across fails")
         batch = self.cell("time_series", "device", "batch queries", **large)["challenge"]["batch"]["across"]
-        self.assertEqual((batch["offered"], batch["completed"]), (5, 5))
+        self.assertEqual((batch["started"], batch["succeeded"]), (5, 5))
 
     def test_list_from_an_asynchronous_index_is_stale(self):
         for kind, price in (("global", "no stale reads"), ("async", "Price: stale reads")):
@@ -27,7 +27,8 @@ class Checks(CommandTest):
 
     def test_flush_applies_only_to_designs_with_a_cache(self):
         config = {"extends": "video", "designs": {"top lists": {"video": {"top_refresh": "1s"}}}}
-        card = self.card(config, "--design=by video", "--design=top lists", "--challenge=cache flush", videos="20k", **SHORT)
+        card = self.card(config, "--design=by video", "--design=top lists", "--challenge=cache flush", videos="20k",
+                         **SHORT)
         self.assertEqual([design["cells"][0]["applicable"] for design in card["designs"]], [False, True])
 
 

@@ -35,8 +35,8 @@ class CommandTest(unittest.TestCase):
             (self.folder / "c.json").write_text(json.dumps(config))
             config = "c.json"
         sets = [f"--set={k}={v if isinstance(v, str) else json.dumps(v)}" for k, v in settings.items()]
-        done = subprocess.run([BINARY, command, config, *options, *sets], cwd=self.folder, capture_output=True, text=True,
-                              check=False)
+        done = subprocess.run([BINARY, command, config, *options, *sets], cwd=self.folder, capture_output=True,
+                              text=True, check=False)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stderr if status == 2 else done.stdout
 

@@ -18,12 +18,14 @@ class RealCosts(CommandTest):
         lines = [f"{name},10,{10 * load},{round(1e7 * load / us)},{round(1e7 * load / us) * records}"
                  for name, records, us, loads in rows for load in loads]
         (self.folder / "m.csv").write_text("\n".join(["operation,seconds,cpu_s,requests,records", *lines, ""]))
-        self.printed = self.words("fit", "m.csv", "--out=m.json", "--overwrite", "--costs", "--system=feed", "--rate=100")
+        self.printed = self.words("fit", "m.csv", "--out=m.json", "--overwrite", "--costs", "--system=feed",
+                                  "--rate=100")
         config = json.loads(re.sub("//.*", "", (self.folder / "m.problem.json").read_text()))
         return {name: microseconds(cost) for name, cost in config["cluster"]["node"]["service"].items() if cost != "0s"}
 
     def test_scans_and_batches_get_their_own_costs(self):
-        costs = [("get", 1, 16), ("mget", 21, 24), ("put", 1, 16), ("mset", 21, 96), ("scan", 20, 20), ("LRANGE", 320, 110)]
+        costs = [("get", 1, 16), ("mget", 21, 24), ("put", 1, 16), ("mset", 21, 96), ("scan", 20, 20),
+                 ("LRANGE", 320, 110)]
         for loads in ([(0.25, 0.4, 0.6)] * 6, [(0.3 + i / 10,) for i in range(6)]):
             service = self.calibrate([(*cost, own) for cost, own in zip(costs, loads)])
             for name, us in {"get": 16, "multi_get": 0.4, "multi_put": 4, "scan": 14, "scan_row": 0.3}.items():
@@ -39,7 +41,8 @@ class RealCosts(CommandTest):
         rows = [f"v{i},c{i % 7},t{i % 3}|u{i % 5},{6000 // (i + 1)}" for i in range(60)]
         (self.folder / "v.csv").write_text("\n".join(["video_id,channel_title,tags,view_count", *rows, ""]))
         self.assertIn("shardsim run v.problem.json", self.words("fit", "v.csv", "--out=v.json"))
-        self.assertEqual(self.result("v.problem.json", "by video", **SHORT)["config"]["video"]["catalogue"]["views"], "view_count")
+        self.assertEqual(self.result("v.problem.json", "by video", **SHORT)["config"]["video"]["catalogue"]["views"],
+                         "view_count")
 
     def test_dash_in_a_w3c_log_is_no_key(self):
         rows = [f"2024-01-01 00:00:{i:02} {'-' if i % 2 else f'u{i}'}" for i in range(60)]
@@ -55,7 +58,8 @@ class RealCosts(CommandTest):
 
     def test_redis_serves_ranges_only_within_a_key(self):
         for challenge, first in (("normal", "ring"), ("range scans", "composite key")):
-            card = self.card("kv_store", "--challenge", challenge, product="redis_cluster", keys="100k", rate=2000, **SHORT)
+            card = self.card("kv_store", "--challenge", challenge, product="redis_cluster", keys="100k", rate=2000,
+                             **SHORT)
             self.assertEqual(card["designs"][0]["name"], first)
 
 

@@ -18,7 +18,8 @@ class Sizing(CommandTest):
     def test_answer_has_headroom_and_even_zones_beside_the_minimum(self):
         for config in (TINY, PLAIN):
             (design,) = self.designs(config, rate=5100)
-            self.assertEqual((design["nodes"]["value"], design["sized"]["nodes"], design["sized"]["limit"]), (6, 9, "CPU"))
+            self.assertEqual((design["nodes"]["value"], design["sized"]["nodes"], design["sized"]["limit"]),
+                             (6, 9, "CPU"))
             self.assertEqual(self.designs(config, rate=5100, headroom="5%")[0]["sized"]["nodes"], 6)
 
     def test_data_sizes_an_idle_cluster(self):
@@ -36,17 +37,19 @@ class Sizing(CommandTest):
         self.assertEqual(self.card(*shlex.split(printed.strip().splitlines()[-1])[2:])["result"], "recommended")
 
     def test_caches_count_in_proportion_to_their_cores(self):
-        cached = {"mitigations": ["coalescing"], "store": {"caches": {"cores": 2, "per_request": "1ms", "per_fill": "0s"}},
+        cached = {"mitigations": ["coalescing"],
+                  "store": {"caches": {"cores": 2, "per_request": "1ms", "per_fill": "0s"}},
                   "service": "100us"}
-        plain, cached = (d["sized"] for d in self.designs(TINY | {"designs": {"plain": {}, "cached": cached}}, rate=5100, price=10))
+        plain, cached = (d["sized"] for d in self.designs(TINY | {"designs": {"plain": {}, "cached": cached}},
+                                                          rate=5100, price=10))
         self.assertEqual((cached["nodes"], cached["caches"], cached["price"]), (3, 6, 150))
         self.assertEqual((plain["price"], plain["recommended"]), (90, True))
 
     def test_no_size_helps_one_hot_or_large_key(self):
         printed = self.words("capacity", TINY | {"challenges": {"hot key": HOT_KEY}}, "--fewest-nodes", status=3)
         self.assertIn("try more cores per node, or a lower hot", printed)
-        (design,) = self.designs("orders", "--design=by customer", "--challenge=normal", status=3, rate=200, data_size="30TB",
-                                 disk="2TB", largest={"share": 0.3}, **SHORT)
+        (design,) = self.designs("orders", "--design=by customer", "--challenge=normal", status=3, rate=200,
+                                 data_size="30TB", disk="2TB", largest={"share": 0.3}, **SHORT)
         self.assertEqual((design["sized"]["nodes"], design["sized"]["limit"]), (None, "disk space"))
         self.assertLess(len(design["trials"]), 6)
 

@@ -36,7 +36,8 @@ class StoredData(CommandTest):
                     self.assert_within(fullest, self.stored(system, data_size="1PB")[1], 0.001)
 
     def test_salts_and_splits_spread_a_large_key(self):
-        for system, design in (("time_series", "device, salts"), ("analytics", "client, salts"), ("orders", "customer, split")):
+        for system, design in (("time_series", "device, salts"), ("analytics", "client, salts"),
+                               ("orders", "customer, split")):
             with self.subTest(system=system):
                 total, fullest = self.stored(system, design=design, data_size="30TB", largest={"share": 0.3})
                 self.assertLess(fullest, 2 * total / 30)
@@ -62,7 +63,8 @@ class StoredData(CommandTest):
 
     def test_memory_limits_only_an_in_memory_product(self):
         settings = SHORT | {"rate": 200, "data_size": "3TB", "memory": "64GB"}
-        self.assertEqual(self.cell("kv_store", "ring", product="redis_cluster", **settings)["challenge"]["cell"], "memory full")
+        self.assertEqual(self.cell("kv_store", "ring", product="redis_cluster", **settings)["challenge"]["cell"],
+                         "memory full")
         self.assertEqual(self.cell("kv_store", "ring", **settings)["challenge"]["holds"], 1)
 
     def test_join_takes_its_bytes_at_the_binding_throttle(self):

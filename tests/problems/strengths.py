@@ -26,7 +26,8 @@ class Strengths(CommandTest):
     def test_name_rate_and_path_sweep_the_same_strength(self):
         for axis in ("hot=50%,200%", "hot=300/s,1.2k/s", "/challenges/hot key/workload/extra/0/share=0.5,2"):
             self.assertEqual([card["recommended"] for card in self.cards(PROBLEM, "--over", axis)], ["plain", "fast"])
-        self.assertIn('Recommended: "plain" at hot 50%; "fast" at hot 200%', self.words("run", PROBLEM, "--over=hot=50%,200%"))
+        self.assertIn('Recommended: "plain" at hot 50%; "fast" at hot 200%',
+                      self.words("run", PROBLEM, "--over=hot=50%,200%"))
 
     def test_invalid_strengths_are_refused(self):
         self.assertIn("is no strength", self.words("check", PROBLEM, hot="much", status=2))
@@ -64,7 +65,8 @@ class Strengths(CommandTest):
         for jobs in ("--jobs=1", "--jobs=3"):
             card = self.card(PROBLEM, "--quick", "--fresh", jobs)
             self.assertEqual(card["recommended"], "fast")
-            self.assertEqual(["".join(cell["state"][0] for cell in d["cells"]) for d in card["designs"]], ["hfs", "hhh", "sss"])
+            self.assertEqual(["".join(cell["state"][0] for cell in d["cells"]) for d in card["designs"]],
+                             ["hfs", "hhh", "sss"])
         card = self.card(PROBLEM, "--quick", headroom="95%")
         self.assertNotIn("skipped", [cell["state"] for design in card["designs"] for cell in design["cells"]])
 

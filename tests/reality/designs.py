@@ -46,10 +46,11 @@ def main():
     print("| design | challenge | measured, µs | default | after `fit` | error |\n|---|---|--:|--:|--:|--:|")
     for system, sizes in SIZES.items():
         with tempfile.TemporaryDirectory() as folder:
-            subprocess.run([binary, "fit", MEASURED / f"{system}_one_server.csv", "--costs", "--system", system, "--quiet",
-                            "--out=own.json"], cwd=folder, capture_output=True, check=True)
+            subprocess.run([binary, "fit", MEASURED / f"{system}_one_server.csv", "--costs", "--system", system,
+                            "--quiet", "--out=own.json"], cwd=folder, capture_output=True, check=True)
             for cell, measured in measured_us(system).items():
-                default, fitted = (predicted_us(binary, folder, config, sizes, cell) for config in (system, "own.problem.json"))
+                default, fitted = (predicted_us(binary, folder, config, sizes, cell)
+                                   for config in (system, "own.problem.json"))
                 if default is not None:
                     print(f"| {' | '.join(cell)} | {measured:,.0f} | {default:,.0f} | {fitted:,.0f} | "
                           f"{max(fitted / measured, measured / fitted):.2f}x |")

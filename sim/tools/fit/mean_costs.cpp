@@ -141,8 +141,9 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakeu
       return read.known && write.known &&
              !(std::abs(read.us - write.us) < std::hypot(read.within_us, write.within_us));
     };
-    const bool distinct = differs(&CalibratedWork::request) || differs(&CalibratedWork::record) ||
-                          differs(&CalibratedWork::kib);
+    const bool has_both_batches = costs.reads.record.known && costs.writes.record.known;
+    const bool distinct =
+        differs(&CalibratedWork::request) || has_both_batches || differs(&CalibratedWork::kib);
     if (reads.requests > 0 && writes.requests > 0 && !distinct) {
       costs.reads = costs.writes = {};
       costs.wake = {};

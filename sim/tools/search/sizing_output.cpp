@@ -42,7 +42,7 @@ std::string fullest_node_line(const SizedCluster& sized) {
   return fmt::format("The fullest node stores {}{}", readable_bytes(sized.fullest_node_bytes),
                      std::isnan(sized.space_utilization)
                          ? "; space was not checked (--set disk=4TB does)"
-                         : fmt::format(", {:.0f}% of its space, without compaction and snapshots",
+                         : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
                                        std::ceil(100 * sized.space_utilization)));
 }
 
