@@ -214,7 +214,7 @@ class PartitionResult(RunResult):
 
 
 class CapacityResult(Result):
-    """A capacity search. `points` has each design's `rate_per_s.value`, or `sized.nodes` and the minimum `nodes.value`."""
+    """A capacity search. `points` has each design's `rate_per_s.value`, or `sized.nodes` and `nodes.value`."""
 
     def _points(self) -> DataFrame:
         return _tables.from_rows(map(_tables.scalars, self.data["strategies"]))
