@@ -45,7 +45,7 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
     };
     add(VideosBy::creator, "/video/by_creator", "creator");
     add(VideosBy::tag, "/video/by_tag", "tag");
-    // A list by creator or by tag can be filtered by the other.
+    // A query by creator and tag can read either index and filter its rows.
     if (paths.by_local_index.size() == 2 || config_.by_creator_and_tag != VideoIndex::local)
       add(VideosBy::creator_and_tag, "/video/by_creator_and_tag", "creator_tag");
     if (config_.partition_by != VideosBy::video && config_.by_video == VideoLookup::local)

@@ -67,7 +67,7 @@ class StrengthSetter {
                                   : value_at(change_->second, path_in_change());
     const std::optional<ChallengeStrength> given = target == nullptr ? std::nullopt : read(*target);
     if (!given) {
-      // A config may replace what an inherited strength refers to.
+      // No error if an extending config has removed the setting of an inherited strength.
       if (stated != nullptr || !is_inherited(declared_.setting))
         report(stated != nullptr ? *stated : declared_.setting,
                fmt::format("\"{}\" has no number, share or rate at {}", challenge_.name, setting_));

@@ -130,7 +130,7 @@ class ClusterSizer {
     return 0;
   }
 
-  /// Balance is not monotonic in the size, so all tests run at the final one.
+  /// A larger cluster can have a worse imbalance, so every test runs again at the final size.
   std::uint32_t smallest_size(const std::vector<std::size_t>& tests, std::uint32_t lowest,
                               std::uint32_t first) {
     constexpr int kMaxRounds = 12;
