@@ -84,7 +84,7 @@ export function readableSection(section) {
       ]),
     ),
   }));
-  const isMinimum = (m) => m.pointer === 'nodes' && points.some((p) => p.sized);
+  const isMinimum = (m) => m.pointer === 'nodes' && points.some((p) => p.sized && !p.sized.estimate);
   const shown = section.metrics.filter((m) => !m.only_in_files).map((m) => (isMinimum(m) ? { ...m, label: 'minimum nodes' } : m));
   return { ...section, points, metrics: distinctMetrics({ ...section, metrics: shown }), allMetrics: section.metrics };
 }

@@ -12,7 +12,7 @@ const kinds = /** @type {const} */ (['nodes', 'caches', 'routers']);
 /** The cheapest design first, as in the terminal. @param {Section} section */
 const sizedDesigns = ({ points }) =>
   points
-    .flatMap(({ label, sized, metrics }) => (sized ? [{ design: label, ...sized, minimum: numberOf(metrics.nodes.value) }] : []))
+    .flatMap(({ label, sized, metrics }) => (sized ? [{ design: label, ...sized, minimum: sized.estimate ? NaN : numberOf(metrics.nodes.value) }] : []))
     .sort((a, b) => (a.price ?? a.cores ?? Number.MAX_VALUE) - (b.price ?? b.cores ?? Number.MAX_VALUE));
 
 /** @typedef {ReturnType<typeof sizedDesigns>[0]} SizedDesign */
@@ -38,13 +38,14 @@ export function sizingTables(section) {
   if (designs.length === 0) return [];
   const all = /** @type {const} */ ([...kinds, 'cores', 'price', 'normal_nodes', 'minimum']);
   const counts = all.filter((name) => name === 'nodes' || designs.some((d) => d[name]));
-  const normal = counts.includes('normal_nodes') ? 'normal: the same without the challenges; ' : '';
+  const normal = counts.includes('normal_nodes') ? '; normal: the same without the challenges' : '';
+  const minimum = counts.includes('minimum') ? '; minimum: without headroom or even zones' : '';
   return [
     {
-      caption: 'Machines',
+      caption: designs[0].estimate ? 'Machines (estimates)' : 'Machines',
       columns: [{ title: 'design' }, ...counts.map((name) => ({ title: name.replace('_nodes', ''), number: true })), { title: 'limited by', long: true }],
       rows: designs.map((d) => [nameOf(d), ...counts.map((name) => countText(d[name])), limitText(d)]),
-      note: `Nodes: with headroom, in even zones; ${normal}minimum: without headroom or even zones.`,
+      note: `Nodes: with headroom, in even zones${normal}${minimum}.`,
     },
   ];
 }
@@ -83,7 +84,9 @@ export function sizingFigures(section) {
     {
       id: 'machines',
       title: 'Machines needed with headroom',
-      note: 'The line across a bar is the minimum: the fewest nodes that hold, without headroom or even zones.',
+      note: designs[0].estimate
+        ? 'The sizes are estimates from short runs.'
+        : 'The line across a bar is the minimum: the fewest nodes that hold, without headroom or even zones.',
       isOverview: true,
       rows: designs,
       draw: (/** @type {View} */ view) => (view.maxHeight ? drawForPaper : drawStacked)(designs, view),

@@ -27,7 +27,7 @@
 /**
  * See sim/tools/search/sizing_output.h. The numbers are null if no size has headroom.
  * @typedef {Record<'nodes' | 'caches' | 'routers' | 'cores' | 'price' | 'normal_nodes', number | null> &
- *   { limit: string, challenge: string, strength: string, recommended: boolean }} SizedCluster
+ *   { limit: string, challenge: string, strength: string, recommended: boolean, estimate?: boolean }} SizedCluster
  */
 
 /**

@@ -37,6 +37,13 @@ test('the record has the recommended cluster beside its minimum', () => {
   assert.match(read('paper/small_machines.svg'), /nodes with headroom/);
 });
 
+test('an estimate is called one, and has no minimum', () => {
+  figuresAfter('quick', (sized) => ({ ...sized, estimate: true }));
+  shardsim('report', 'quick.json', '--format', 'markdown');
+  assert.match(read('report.md'), /Machines \(estimates\)/);
+  assert.doesNotMatch(read('report.md'), /\| minimum/);
+});
+
 test('the figure counts caches and routers, and an older result keeps the other figures', () => {
   const all = figuresAfter('more', (sized) => (sized.nodes ? { ...sized, caches: 3, routers: 1 } : sized));
   assert.match(read('more/small_machines.svg'), /nodes \+ 3 caches \+ 1 router</);

@@ -74,6 +74,31 @@ class Shortcuts(CommandTest):
                      and trial["rate_per_s"] == design["rate_per_s"]["value"]}
         self.assertEqual(confirmed, {"normal", *PROBLEM["challenges"]})
 
+    def sized(self, problem, *options, **settings):
+        text = self.say("capacity", problem, "--json", "--fewest-nodes", "--design=plain", *options, **settings)
+        return json.loads(text)["strategies"][0]
+
+    def test_quick_size_agrees_with_arithmetic_and_with_the_full_search(self):
+        # 14 cores are busy under normal load, and 42 at the peak: 58% of six nodes, and 70% of 15 but 88% of 12.
+        problem = PROBLEM | {"challenges": {"peak": {"rate_factor": 3}, "night": {"rate_factor": 0.5}}}
+        quick, full = (self.sized(problem, *options, cores=4, rate=14000) for options in (["--quick"], []))
+        for design in (quick, full):
+            sized = design["sized"]
+            self.assertEqual((sized["nodes"], sized["normal_nodes"], sized["challenge"]), (15, 6, "peak"))
+            self.assertEqual(sized["estimate"], design is quick)
+        self.assertTrue(all(trial["screened"] for trial in quick["trials"]))
+        text = self.words("capacity", problem, "--fewest-nodes", "--quick", "--design=plain", cores=4, rate=14000)
+        self.assertIn('limited by CPU in "peak" (estimate)', text)
+        self.assertNotIn("minimum", text)
+
+    def test_quick_sizing_gives_up_on_a_hot_key(self):
+        design = self.sized(PROBLEM, "--quick", status=3, **FOUR_CORES)
+        self.assertEqual((design["sized"]["nodes"], design["sized"]["challenge"]), (None, "hot key"))
+        self.assertLessEqual(len(design["trials"]), 8)
+
+    def test_quick_capacity_needs_a_load_to_size_for(self):
+        self.assertIn("--fewest-nodes", self.say("capacity", PROBLEM, "--quick", status=2))
+
     def test_stated_times_and_pauses_are_never_shortened(self):
         for settings in ({"challenge.at": "1s"}, {"cluster.node.pauses": {"every": "10s", "length": "10ms"}}):
             card = self.card(PROBLEM, "--quick", **FOUR_CORES, **settings)

@@ -32,7 +32,7 @@ namespace {
 constexpr const char* kQuickStart = R"(
 Choose a design for kv_store, time_series, feed, video, analytics or orders, and size its cluster:
   shardsim run orders --set nodes=9 --set cores=8 --set rate=10k
-  shardsim capacity orders --fewest-nodes --set rate=10k --set data_size=45TB --set cores=16 --set disk=4TB
+  shardsim capacity orders --fewest-nodes --quick --set rate=10k --set data_size=45TB --set cores=16 --set disk=4TB
 )";
 
 constexpr const char* kExamples = R"(Examples:

@@ -49,6 +49,7 @@ struct CapacityArguments : SearchArguments {
   std::string spare;
   std::string tolerance;
   bool fewest_nodes{};
+  bool quick{};
   std::string out;
 
   CapacityArguments() : SearchArguments(0) {}  // the default depends on the config
@@ -59,6 +60,9 @@ struct CapacityArguments : SearchArguments {
     command.add_flag("--fewest-nodes", fewest_nodes,
                      "Find the machines that each design needs for the config's load and data");
     add_value_option(command, "--rate", rate, "RATE", "The same for this rate, such as 40k/s");
+    command.add_flag(
+        "--quick", quick,
+        "With challenges: estimate those machines from short runs, several times faster");
     add_value_option(command, "--spare", spare, "N|zone",
                      "Assume a permanent worst-case failure of N nodes or a zone");
     add_value_option(command, "--tolerance", tolerance, "PERCENT",
@@ -170,7 +174,10 @@ std::string run_command_of(const CapacityArguments& arguments, const ConfigFile&
 }
 
 int run_capacity_command(const Session& session, const CapacityArguments& arguments) {
+  if (arguments.quick && !arguments.fewest_nodes && arguments.rate.empty())
+    throw UsageError("--quick estimates a cluster's size, so it needs --fewest-nodes or --rate");
   ConfigOverrides overrides = arguments.overrides();
+  if (arguments.quick) overrides.set.push_back(fmt::format("{}=true", kQuickSelection));
   overrides.add_plugins = !registered_plugins(session.registries).empty();
   const ConfigFile config =
       with_slo_in_challenges(load_config(resolve_config_path(arguments.config, &session.terminal),

@@ -179,20 +179,45 @@ class CapacitySearch {
   }
 
   std::string format_progress_line(const SustainedLoad& result) const {
-    const std::string found = result.sized.nodes > 0
-                                  ? format_cluster_size(result.sized.nodes, result.nodes_per_shard)
-                              : !result.error.empty() ? result.error
-                              : options_.rate         ? "no size has headroom"
-                                              : format_estimate(kMaxThroughput, result.limit);
-    return result.values.empty() ? found : selection_text(result.values) + ": " + found;
+    if (result.sized.nodes > 0)
+      return format_cluster_size(result.sized.nodes, result.nodes_per_shard);
+    if (!result.error.empty()) return result.error;
+    return options_.rate ? "no size has headroom" : format_estimate(kMaxThroughput, result.limit);
   }
 
   /// Sizes a design whose limit is known, and prints its answer.
   void finish_design(std::size_t index, const LimitSearch& search, SustainedLoad& result,
                      const RunOptions& options) {
-    if (options_.rate) result.sized = size_design(index, search, result, options);
+    if (options_.rate && !result.sized.is_estimate) {
+      SizingProblem problem = sizing_problem(index, result.nodes, options);
+      problem.failed = search.failed;
+      result.sized = size_with_headroom(problem);
+    }
+    // Trials count the stored data only if it is limited.
+    if (result.sized.nodes > 0 && std::isnan(result.sized.fullest_node_bytes))
+      result.sized.fullest_node_bytes =
+          initial_fullest_node_bytes(scenario_at(index, result.sized.nodes));
+    tell(result.values, format_progress_line(result));
+  }
+
+  void tell(const Selection& design, const std::string& text) {
     const std::lock_guard lock{output_mutex_};
-    if (options_.tell) options_.tell(format_progress_line(result));
+    if (options_.tell) options_.tell(design.empty() ? text : selection_text(design) + ": " + text);
+  }
+
+  SustainedLoad estimate_size(std::size_t index, LimitSearch& search, const RunOptions& options) {
+    const Selection design = without_challenge(config_.points[designs_[index].point].values);
+    const EstimatedSize estimate = estimate_size_with_headroom(
+        sizing_problem(index, 0, options), [&](std::uint32_t nodes, const std::string& challenge) {
+          tell(design,
+               fmt::format("\"{}\" needs {}", challenge, format_counted_noun(nodes, "node")));
+        });
+    search.passed = estimate.passed;
+    search.failed = estimate.failed;
+    SustainedLoad result = limit_in_challenges(designs_[index], search, trials_[index]);
+    result.sized = estimate.sized;
+    result.limiting_challenge = estimate.sized.challenge;
+    return result;
   }
 
   /// Each design takes one thread, from its first run to its answer.
@@ -200,8 +225,12 @@ class CapacitySearch {
     std::vector<RunRequest> requests;
     for (std::size_t i = 0; i < designs_.size(); ++i) {
       const auto search = [&, i](const RunOptions& options) {
-        searches[i].run(options);
-        results[i] = limit_in_challenges(designs_[i], searches[i], trials_[i]);
+        if (is_quick_sizing(config_, options_)) {
+          results[i] = estimate_size(i, searches[i], options);
+        } else {
+          searches[i].run(options);
+          results[i] = limit_in_challenges(designs_[i], searches[i], trials_[i]);
+        }
         finish_design(i, searches[i], results[i], options);
         return RunRecord{.status = RunStatus::ok};
       };
@@ -212,48 +241,46 @@ class CapacitySearch {
     }
   }
 
-  SizedCluster size_design(std::size_t index, const LimitSearch& search,
-                           const SustainedLoad& minimum, const RunOptions& options) {
+  SizingProblem sizing_problem(std::size_t index, std::uint32_t passing_nodes,
+                               const RunOptions& options) {
     const Design& design = designs_[index];
     SizingProblem problem{.cluster = config_.scenario(design.point).cluster,
                           .nodes_per_shard = design.probe.nodes_per_shard(),
                           .min_nodes = min_cluster_size(design, options_.spare),
-                          .max_nodes = std::min(std::max(kMaxSearchedNodes, 2.0 * minimum.nodes),
+                          .max_nodes = std::min(std::max(kMaxSearchedNodes, 2.0 * passing_nodes),
                                                 design.probe.max_nodes()),
                           .headroom = config_.notes.headroom,
                           .tolerance = options_.tolerance,
-                          .passing_nodes = minimum.nodes,
-                          .failed = search.failed,
+                          .passing_nodes = passing_nodes,
                           .may_add_caches = has_challenges_ &&
                                             value_at(design.config, kCacheCountSetting) == nullptr};
     problem.challenges =
         has_challenges_ ? trials_[index].challenges() : std::vector<std::string>(1);
     problem.seeds = options_.seeds;
-    problem.run = [&](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
-      if (has_challenges_) return trials_[index].outcome_of(test, nodes, caches, options);
+    problem.run = [&, index](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
+      if (has_challenges_) return trials_[index].run_for_sizing(test, nodes, caches, options);
       LimitSearch one = make_capacity_search(design, options_.spare, rate_);
       one.test.seed = static_cast<std::uint32_t>(test);
       one.next = nodes;
       return try_next_cluster_size(one, options);
     };
-    SizedCluster sized = size_with_headroom(problem);
-    // Trials count the stored data only if it is limited.
-    if (sized.nodes > 0 && std::isnan(sized.fullest_node_bytes))
-      sized.fullest_node_bytes = initial_fullest_node_bytes(
-          has_challenges_ ? trials_[index]
-                                .config_at({.challenge = problem.challenges[0],
-                                            .load = static_cast<double>(sized.nodes)},
-                                           0)
-                                .scenario(0)
-                          : design.probe.scenario(rate_, sized.nodes, 0));
-    return sized;
+    return problem;
+  }
+
+  Scenario scenario_at(std::size_t index, std::uint32_t nodes) const {
+    if (!has_challenges_) return designs_[index].probe.scenario(rate_, nodes, 0);
+    const ChallengeTrial first{.challenge = trials_[index].challenges()[0],
+                               .load = static_cast<double>(nodes)};
+    return trials_[index].config_at(first, 0).scenario(0);
   }
 
   /// A search with challenges is one request to the runner, so its progress counts its own runs.
   void count_trial() {
     constexpr double kNearlyDone = 0.95;
-    const std::size_t tests =
-        config_.runs() / config_.replications * (1 + (options_.rate ? 2 : 1) * options_.seeds);
+    const std::size_t passes = is_quick_sizing(config_, options_)
+                                   ? options_.seeds
+                                   : 1 + (options_.rate ? 2 : 1) * options_.seeds;
+    const std::size_t tests = config_.runs() / config_.replications * passes;
     const double expected =
         static_cast<double>(tests) + kRunsPerSearch * static_cast<double>(designs_.size());
     if (options_.progress) options_.progress(std::min(++finished_trials_ / expected, kNearlyDone));

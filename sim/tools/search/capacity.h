@@ -79,6 +79,7 @@ struct SizedCluster {
   double fullest_node_bytes{NAN};
   double space_utilization{NAN};  ///< NaN if the space is unlimited
   bool is_recommended{};
+  bool is_estimate{};  ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
 };
 
 /// The max throughput or minimum cluster size (the limit) of one design. Utilizations are means

@@ -45,7 +45,7 @@ class CapacityWriter {
     doc_.blank_line().append(warnings_document(found_.assessment->warnings));
     for (const SustainedLoad& c : found_.points) {
       const std::string design = has_multiple_designs() ? " for " + name_in_summary(c) : "";
-      if (c.sized.nodes > 0 && (has_multiple_designs() || !c.error.empty()))
+      if (c.sized.nodes > 0 && (has_multiple_designs() || !c.error.empty() || omits_minimum_))
         continue;  // the table names its limit
       if (!c.error.empty()) {
         doc_.summary("No result" + design + ": " + c.error);
@@ -91,6 +91,8 @@ class CapacityWriter {
       return options_.rate ? "; each size suffices under all of them"
                            : "; ± is a 95% confidence interval";
     }
+    if (is_quick_sizing(config_, options_))
+      return "; sizes are estimates from short runs (--quick); `run` at a size confirms it";
     if (options_.rate)
       return fmt::format("; sizes are within {:g}% (--tolerance)", 100 * options_.tolerance);
     return fmt::format(
@@ -295,7 +297,8 @@ class CapacityWriter {
     const auto has_caches = [](const SustainedLoad& c) { return c.sized.caches > 0; };
     const bool has_other_ranking =
         has_multiple_designs() && (has_challenges_ || options_.is_configured_rate);
-    if (options_.rate && !has_other_ranking && std::ranges::none_of(found_.points, has_caches))
+    if (options_.rate && !has_other_ranking && !omits_minimum_ &&
+        std::ranges::none_of(found_.points, has_caches))
       write_min_cluster_size();
   }
 
@@ -346,6 +349,9 @@ class CapacityWriter {
   const Capacities& found_;
   const CapacityOptions& options_;
   const bool has_challenges_{config_.first->challenge.on};
+  /// Whether the verdict leaves the bare minimum to the table, so that it has one node count.
+  const bool omits_minimum_{has_challenges_ &&
+                            (options_.is_configured_rate || is_quick_sizing(config_, options_))};
   const bool has_events_{!config_.first->has_static_cluster_and_placement()};
   /// See LoadTest::spare.
   const bool drops_events_{options_.spare.any() && options_.objective.empty()};

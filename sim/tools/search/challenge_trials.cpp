@@ -148,10 +148,11 @@ ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
   unit_rate_ = steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
                                                      : JsonValue::of_number("1");
   challenges_ = {first.challenge.name};
-  // Those that can end the search at once come early.
+  // Those that can end the search at once come early. A quick search keeps the config's order.
   std::vector<std::string> later;
   for (std::size_t i = 1; i < config.challenges.size(); ++i) {
-    const bool is_early = may_move_or_lose_data(config.scenario(point + i * config.replications));
+    const bool is_early =
+        is_quick_ || may_move_or_lose_data(config.scenario(point + i * config.replications));
     (is_early ? challenges_ : later).push_back(config.challenges[i]);
   }
   challenges_.insert(challenges_.end(), later.begin(), later.end());
@@ -204,7 +205,10 @@ const LoadOutcome& ChallengeTrials::outcome_of(std::size_t test, double load, st
     const Scenario full = config.scenario(0);
     if (may_screen && shorten_for_screening(config, 0)) {
       measure(config.scenario(0));
-      outcome.is_screened = is_screening_conclusive(config.points[0], *outcome.metrics, 1);
+      outcome.is_screened = is_quick_
+                                ? does_screening_give_estimate(config.points[0], *outcome.metrics,
+                                                               1 - config_.notes.headroom)
+                                : is_screening_conclusive(config.points[0], *outcome.metrics, 1);
     }
     if (!outcome.is_screened) measure(full);
   } catch (const UsageError& e) {
@@ -232,9 +236,18 @@ LoadOutcome ChallengeTrials::run(std::size_t test, double load, const RunOptions
       test < challenges_.size() && std::ranges::none_of(outcomes_, [test](const auto& known) {
         return std::get<0>(known.first) == test && known.second.passes();
       });
-  const LoadOutcome& outcome = outcome_of(test, load, 0, options, may_screen);
+  return record(test, outcome_of(test, load, 0, options, may_screen));
+}
+
+LoadOutcome ChallengeTrials::run_for_sizing(std::size_t test, double nodes, std::uint32_t caches,
+                                            const RunOptions& options) {
+  const LoadOutcome& outcome = outcome_of(test, nodes, caches, options, is_quick_);
+  return is_quick_ ? record(test, outcome) : outcome;
+}
+
+const LoadOutcome& ChallengeTrials::record(std::size_t test, const LoadOutcome& outcome) {
   if (outcome.invalid) return outcome;
-  ChallengeTrial& trial = finished_.emplace_back(trial_of(test, load));
+  ChallengeTrial& trial = finished_.emplace_back(trial_of(test, outcome.load));
   trial.failure = outcome.failure;
   trial.utilization = outcome.utilization;
   trial.is_screened = outcome.is_screened;
@@ -258,11 +271,15 @@ bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
 MetricValues ChallengeTrials::harms_at(const LoadOutcome& passed) const {
   MetricValues worst{passed.metrics->numbers()};
   worst.keep_only(flag_metrics());
+  const auto counts = [&](const ChallengeTrial& trial) {
+    if (!is_quick_) return trial.load == passed.load && !trial.is_screened;
+    return trial.failure.empty() &&
+           (trial.load == passed.load || trial.utilization <= 1 - config_.notes.headroom);
+  };
   for (const Harm& harm : harms()) {
     for (std::size_t i = 0; i < finished_.size(); ++i) {
       const double value = harms_[i].find(harm.metric).value_or(0);
-      if (finished_[i].load == passed.load && !finished_[i].is_screened &&
-          value > worst.value_or(harm.metric, 0))
+      if (counts(finished_[i]) && value > worst.value_or(harm.metric, 0))
         worst.set(harm.metric, value);
     }
   }

@@ -40,6 +40,11 @@ std::size_t runs_per_design(const ConfigFile& config);
 /// For a command that tests one challenge at a time. Throws UsageError if the config has several.
 void require_at_most_one_challenge(const ConfigFile& config, const std::string& command);
 
+/// Whether `capacity` only estimates the sizes with headroom, and seeks no bare minimum.
+inline bool is_quick_sizing(const ConfigFile& config, const CapacityOptions& options) {
+  return config.notes.is_quick && options.rate;
+}
+
 /// The caveats for a search's summary: ConfigFile::notes and untested challenges. May be empty.
 std::string omitted_challenges_line(const ConfigFile& config);
 
@@ -60,19 +65,24 @@ class ChallengeTrials {
   /// The flag_metrics() of a passed run, with the worst harms of all runs at its load.
   MetricValues harms_at(const LoadOutcome& passed) const;
   const std::vector<std::string>& challenges() const { return challenges_; }
-  /// Runs a test of ChallengeTests, unless it has run before. `caches` is 0 for the config's count.
-  /// With `may_screen`, a conclusive short run suffices.
-  const LoadOutcome& outcome_of(std::size_t test, double load, std::uint32_t caches,
-                                const RunOptions& options, bool may_screen = false);
+  /// A trial of size_with_headroom(). `caches` is 0 for the config's count.
+  LoadOutcome run_for_sizing(std::size_t test, double nodes, std::uint32_t caches,
+                             const RunOptions& options);
   ConfigFile config_at(const ChallengeTrial& trial, std::uint32_t caches) const;
 
  private:
+  /// Runs a test of ChallengeTests, unless it has run before.
+  /// With `may_screen`, a conclusive short run suffices.
+  const LoadOutcome& outcome_of(std::size_t test, double load, std::uint32_t caches,
+                                const RunOptions& options, bool may_screen);
+  const LoadOutcome& record(std::size_t test, const LoadOutcome& outcome);
   ChallengeTrial trial_of(std::size_t test, double load) const;
   LoadOutcome run(std::size_t test, double load, const RunOptions& options);
   bool is_lighter_load_useless(const LoadOutcome& failed) const;
 
   const ConfigFile& config_;
   const CapacityOptions& options_;
+  const bool is_quick_{is_quick_sizing(config_, options_)};
   std::function<void()> after_run_;
   Selection design_;
   std::vector<std::string> challenges_;  ///< in the order of their first runs

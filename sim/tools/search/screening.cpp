@@ -23,6 +23,17 @@ bool needs_full_length(const Point& point, const Scenario& scenario) {
          std::ranges::any_of(scenario.operations(), is_sent_batch);
 }
 
+bool may_need_time_to_adapt(const Point& cell) {
+  return value_at(cell.config, "/store/mitigations") != nullptr;
+}
+
+bool is_far_from_bounds(const ChallengeOutcome& outcome) {
+  constexpr double kMaxBoundUsage = 0.5;
+  const auto is_close = [](const MeasuredBound& b) { return b.usage() > kMaxBoundUsage; };
+  return outcome.errors == 0 && outcome.errors_before == 0 &&
+         std::ranges::none_of(outcome.bounds, is_close);
+}
+
 }  // namespace
 
 bool shorten_for_screening(ConfigFile& config, std::size_t point) {
@@ -53,17 +64,25 @@ bool shorten_for_screening(ConfigFile& config, std::size_t point) {
 
 bool is_screening_conclusive(const Point& cell, const MetricValues& run, double max_utilization) {
   constexpr double kScreeningMargin = 0.2;  // short runs have erred by this much, both ways
-  constexpr double kMaxBoundUsage = 0.5;
   const ChallengeOutcome* outcome = run.challenge();
   if (outcome == nullptr) return false;
   if (!outcome->verdict.holds())
-    return states_certain_overload(outcome->verdict.reason) &&
-           value_at(cell.config, "/store/mitigations") == nullptr;
-  const auto is_close = [](const MeasuredBound& b) { return b.usage() > kMaxBoundUsage; };
-  return outcome->errors == 0 && outcome->errors_before == 0 &&
+    return states_certain_overload(outcome->verdict.reason) && !may_need_time_to_adapt(cell);
+  return is_far_from_bounds(*outcome) &&
          outcome->peak_utilization <=
-             (outcome->is_streaming ? 1 : max_utilization) - kScreeningMargin &&
-         std::ranges::none_of(outcome->bounds, is_close);
+             (outcome->is_streaming ? 1 : max_utilization) - kScreeningMargin;
+}
+
+bool does_screening_give_estimate(const Point& cell, const MetricValues& run,
+                                  double max_utilization) {
+  const ChallengeOutcome* outcome = run.challenge();
+  if (outcome == nullptr) return false;
+  if (outcome->space_utilization > max_utilization) return true;
+  // A short run cannot tell a move that takes all spare capacity from an overload.
+  constexpr double kMaxWhileStreaming = 0.95;
+  if (outcome->peak_utilization <= (outcome->is_streaming ? kMaxWhileStreaming : max_utilization))
+    return outcome->verdict.holds() && is_far_from_bounds(*outcome);
+  return !outcome->is_streaming && !may_need_time_to_adapt(cell);
 }
 
 }  // namespace shardsim

@@ -18,4 +18,9 @@ bool shorten_for_screening(ConfigFile& config, std::size_t point);
 /// or its overload is certain and its design has no mitigation that might need more time.
 bool is_screening_conclusive(const Point& cell, const MetricValues& run, double max_utilization);
 
+/// The weaker rule of `capacity --quick`, which needs no margin on either side of
+/// `max_utilization`.
+bool does_screening_give_estimate(const Point& cell, const MetricValues& run,
+                                  double max_utilization);
+
 }  // namespace shardsim

@@ -23,6 +23,13 @@ struct SizeTrial {
   double utilization{};  ///< of what needs headroom
   std::string limit{};   ///< see SizedCluster
   bool is_of_caches{};
+
+  /// A saturated resource does not show how far the demand exceeds it, whereas a full disk does.
+  bool hides_demand() const {
+    constexpr double kSaturated = 0.99;
+    return !has_headroom && outcome.utilization >= kSaturated &&
+           outcome.space_usage < outcome.utilization;
+  }
 };
 
 SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
@@ -49,7 +56,8 @@ SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
 
 class ClusterSizer {
  public:
-  explicit ClusterSizer(const SizingProblem& problem) : p_(problem) {
+  ClusterSizer(const SizingProblem& problem, bool is_estimate)
+      : p_(problem), is_estimate_(is_estimate) {
     const auto challenge_of = [&](std::size_t test) {
       return p_.challenges[test % p_.challenges.size()];
     };
@@ -85,6 +93,29 @@ class ClusterSizer {
     return sized;
   }
 
+  EstimatedSize estimate(const std::function<void(std::uint32_t, const std::string&)>& on_growth) {
+    EstimatedSize result{{.nodes = round_up(p_.min_nodes), .zones = zones_, .is_estimate = true}};
+    SizedCluster& sized = result.sized;
+    for (const std::size_t test : tests_) {
+      const std::uint32_t before = sized.nodes;
+      sized.nodes = smallest_size_for(
+          test, before, test == 0 ? std::max(before, round_up(p_.cluster.nodes)) : before);
+      if (test == 0 && !normal_tests_.empty()) sized.normal_nodes = sized.nodes;
+      if (sized.nodes == before && test > 0) continue;
+      sized.limit = limit_.limit;
+      sized.challenge = limit_.outcome.challenge;
+      if (sized.nodes == 0) {
+        if (limit_.outcome.passes())
+          limit_.outcome.failure = limit_.limit + " has too little headroom";
+        return {.sized = sized, .failed = limit_.outcome};
+      }
+      result.passed = trial(test, sized.nodes, caches_).outcome;
+      on_growth(sized.nodes, result.passed->challenge);
+    }
+    count_machines(sized);
+    return result;
+  }
+
  private:
   std::uint32_t round_up(double nodes) const { return round_up_to_whole_shards(nodes, unit_); }
 
@@ -110,6 +141,11 @@ class ClusterSizer {
     return trial(test, nodes, caches_);
   }
 
+  bool is_predicted_minimum(const SizeTrial& passed) const {
+    const double nodes = passed.outcome.load;
+    return (1 + p_.tolerance) * round_up(nodes * passed.utilization / (1 - p_.headroom)) >= nodes;
+  }
+
   /// The smallest size from `lowest` on that passes one test; 0 if more nodes stop helping. The
   /// first runs assume that utilization is inversely proportional to the nodes.
   std::uint32_t smallest_size_for(std::size_t test, std::uint32_t lowest, std::uint32_t first) {
@@ -128,6 +164,7 @@ class ClusterSizer {
       if (passed > 0 && (passed <= lowest || passed <= (1 + p_.tolerance) * (lowest - unit_)))
         return passed;
       const bool is_busy = last.utilization > 1 - p_.headroom;
+      if (is_estimate_ && passed == 0 && last.outcome.is_hopeless) break;
       const bool has_improved = is_busy && last.utilization < 0.9 * earlier_utilization;
       if (passed == 0 && runs > kPredictedRuns + 2 && !has_improved) break;
       earlier_utilization = last.utilization;
@@ -136,6 +173,11 @@ class ClusterSizer {
         aim = passed > 0              ? (lowest + passed - unit_) / 2.0
               : runs > kPredictedRuns ? 2.0 * nodes
                                       : lowest;
+      if (is_estimate_ && last.hides_demand())
+        aim = passed > 0 ? (nodes + passed) / 2.0 : 2.0 * nodes;
+      if (is_estimate_ && last.has_headroom && !last.outcome.is_screened && !limit_.limit.empty() &&
+          limit_.outcome.challenge == last.outcome.challenge && is_predicted_minimum(last))
+        return passed;
       nodes = std::max(
           lowest, round_up(std::fmin(aim, passed > 0 ? passed - unit_ : p_.max_nodes - unit_ + 1)));
     }
@@ -157,17 +199,21 @@ class ClusterSizer {
   }
 
   void count_machines(SizedCluster& sized) {
+    std::vector<const LoadOutcome*> at_size;
+    for (const auto& [key, known] : trials_) {
+      if (known.outcome.metrics && std::get<1>(key) == sized.nodes && std::get<2>(key) == caches_)
+        at_size.push_back(&known.outcome);
+    }
     const auto highest = [&](const char* metric) {
       double value = NAN;
-      for (const std::size_t test : tests_)
-        value = std::fmax(value, (*trial(test, sized.nodes, caches_).outcome.metrics)[metric]);
+      for (const LoadOutcome* run : at_size) value = std::fmax(value, (*run->metrics)[metric]);
       return value;
     };
     const ClusterConfig& cluster = p_.cluster;
     sized.fullest_node_bytes = std::fmax(highest(kFullestNodeBytes), highest(kMaxStoredBytes));
-    for (const std::size_t test : tests_) {
-      const double usage = trial(test, sized.nodes, caches_).outcome.space_usage;
-      if (usage > 0) sized.space_utilization = std::fmax(sized.space_utilization, usage);
+    for (const LoadOutcome* run : at_size) {
+      if (run->space_usage > 0)
+        sized.space_utilization = std::fmax(sized.space_utilization, run->space_usage);
     }
     sized.caches = std::fmax(highest(kCacheMachineCount), 0);
     sized.has_searched_caches = caches_ > 0;
@@ -189,6 +235,7 @@ class ClusterSizer {
   }
 
   const SizingProblem& p_;
+  const bool is_estimate_;
   const std::uint32_t zones_{p_.cluster.product->is_unsharded
                                  ? 1
                                  : p_.cluster.topology.regions * p_.cluster.topology.zones};
@@ -203,7 +250,13 @@ class ClusterSizer {
 }  // namespace
 
 SizedCluster size_with_headroom(const SizingProblem& problem) {
-  return ClusterSizer{problem}.size();
+  return ClusterSizer{problem, false}.size();
+}
+
+EstimatedSize estimate_size_with_headroom(
+    const SizingProblem& problem,
+    const std::function<void(std::uint32_t nodes, const std::string& challenge)>& on_growth) {
+  return ClusterSizer{problem, true}.estimate(on_growth);
 }
 
 void recommend_sized_designs(const ConfigFile& config, Capacities& found) {

@@ -34,6 +34,19 @@ struct SizingProblem {
 
 SizedCluster size_with_headroom(const SizingProblem& problem);
 
+struct EstimatedSize {
+  SizedCluster sized{};
+  std::optional<LoadOutcome> passed{};  ///< the limiting challenge's run at that size
+  std::optional<LoadOutcome> failed{};  ///< the last run, if no size has headroom
+};
+
+/// Visits each test once, and grows the cluster until the test has headroom. It needs no search for
+/// the bare minimum, and does not repeat earlier tests at the final size. `on_growth` gets each new
+/// size, with the challenge that needs it.
+EstimatedSize estimate_size_with_headroom(
+    const SizingProblem& problem,
+    const std::function<void(std::uint32_t nodes, const std::string& challenge)>& on_growth);
+
 /// For each workload, marks the simplest design within `matters` of the lowest price or, unless all
 /// have a price, of the fewest cores. A flagged design is never recommended.
 void recommend_sized_designs(const ConfigFile& config, Capacities& found);

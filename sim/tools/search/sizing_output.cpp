@@ -31,9 +31,10 @@ std::string size_limit_text(const SizedCluster& sized) {
 
 std::string brief_size_limit_text(const SizedCluster& sized) {
   if (sized.limit.empty() || sized.challenge.empty()) return size_limit_text(sized);
-  return (sized.limit == "disk space" ? "disk"
-          : sized.limit == "disk"     ? "disk I/O"
-                                      : sized.limit) +
+  return (sized.limit == "disk space"          ? "disk"
+          : sized.limit == "disk"              ? "disk I/O"
+          : sized.limit == "network interface" ? "network"
+                                               : sized.limit) +
          ": " + sized.challenge;
 }
 
@@ -107,7 +108,8 @@ DataTable SizingOutput::table() const {
   if (std::isnan(designs[0]->sized.price)) add_count("cores", &SizedCluster::cores);
   add_count("price", &SizedCluster::price);
   add_count("normal", &SizedCluster::normal_nodes);
-  add("minimum", Align::right, [](const auto* d) { return machine_count_text(d->nodes); });
+  add("minimum", Align::right,
+      [](const auto* d) { return machine_count_text(d->sized.is_estimate ? 0 : d->nodes); });
   add("limited by", Align::left, [](const auto* d) { return brief_size_limit_text(d->sized); });
   return table;
 }
@@ -116,8 +118,9 @@ std::string SizingOutput::legend() const {
   const bool has_normal =
       std::ranges::any_of(found_.points, [](const auto& d) { return d.sized.normal_nodes > 0; });
   return fmt::format(
-      "nodes: with {:g}% headroom (--set headroom), in even zones; {}minimum: without either",
-      100 * config_.notes.headroom, has_normal ? "normal: the same without the challenges; " : "");
+      "nodes: with {:g}% headroom (--set headroom), in even zones{}{}",
+      100 * config_.notes.headroom, has_normal ? "; normal: the same without the challenges" : "",
+      is_quick_sizing(config_, options_) ? "" : "; minimum: without headroom or even zones");
 }
 
 nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const {
@@ -135,7 +138,8 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
           {"strength", strength.name.empty() ? "" : strength.assignment()},
           {"fullest_node_bytes", if_sized(sized.fullest_node_bytes)},
           {"space_utilization", if_sized(sized.space_utilization)},
-          {"recommended", sized.is_recommended}};
+          {"recommended", sized.is_recommended},
+          {"estimate", sized.is_estimate}};
 }
 
 void SizingOutput::append_columns_to(DataTable& csv) const {
@@ -159,10 +163,10 @@ std::string SizingOutput::recommendation(const SustainedLoad& design) const {
   if (sized.caches > 0) machines.push_back(format_counted_noun(sized.caches, "cache"));
   if (sized.routers > 0) machines.push_back(format_counted_noun(sized.routers, "router"));
   const std::string name = name_of(design);
-  return fmt::format("Recommended for {} with {:g}% headroom: {}{}, limited by {}",
+  return fmt::format("Recommended for {} with {:g}% headroom: {}{}, limited by {}{}",
                      format_rate(options_.rate->per_second), 100 * config_.notes.headroom,
                      name.empty() ? "" : '"' + name + "\" on ", join_with_and(machines),
-                     size_limit_text(sized));
+                     size_limit_text(sized), sized.is_estimate ? " (estimate)" : "");
 }
 
 /// What helps where more nodes do not; empty if that is unknown.
@@ -196,14 +200,15 @@ Document SizingOutput::verdict() const {
   std::vector<std::string> strengths;
   for (const SustainedLoad& design : found_.points) {
     const ChallengeStrength strength = limiting_strength(design);
-    if (!strength.name.empty()) append_unique(strengths, strength.text);
+    if (!strength.name.empty() && !design.sized.limit.empty())
+      append_unique(strengths, strength.text);
     const std::string ways = what_would_help(design);
     if (design.sized.nodes > 0 || design.sized.limit.empty() || (design.nodes == 0 && ways.empty()))
       continue;
     const std::string name = name_of(design);
-    doc.summary(fmt::format("No size {}{}{}", design.nodes > 0 ? "has headroom" : "holds",
-                            name.empty() ? "" : " for \"" + name + '"',
-                            ways.empty() ? "" : "; try " + ways));
+    doc.summary(fmt::format(
+        "No size {}{}{}", design.nodes > 0 || design.sized.is_estimate ? "has headroom" : "holds",
+        name.empty() ? "" : " for \"" + name + '"', ways.empty() ? "" : "; try " + ways));
   }
   if (!strengths.empty()) doc.summary("Strengths: " + join_with_commas(strengths));
   for (const SustainedLoad& design : found_.points) {

@@ -254,7 +254,10 @@ ExpectedTime capacity_time(const ConfigFile& config, const CapacityOptions& opti
     const std::size_t threads =
         std::min(effective_thread_count(options.jobs), config.runs() / runs_per_design(config));
     return work.time(static_cast<std::uint32_t>(threads),
-                     "a larger --tolerance or " + what_shortens_challenges(config));
+                     (!options.rate || config.challenges.empty() ? "a larger --tolerance or "
+                      : config.notes.is_quick                    ? ""
+                                                                 : "--quick, or ") +
+                         what_shortens_challenges(config));
   }
   return work.time(options.jobs, options.explain
                                      ? "fewer --seeds, or --quiet, which skips the further searches"

@@ -8,6 +8,7 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin.h"
+#include "sim/tools/search/challenge_trials.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/settings/schema_settings.h"
 
@@ -161,6 +162,7 @@ double estimate_capacity_search_cpu_s(const ConfigFile& config, std::size_t run,
     const double load = options.rate ? options.rate->per_second / std::max(estimate.pilot.rate, 1.0)
                                      : kTypicalHeadroom;
     const double challenges = std::max(static_cast<double>(config.challenges.size()), 1.0);
+    if (is_quick_sizing(config, options)) return estimate.reference_s * load;
     const double searches = options.rate ? 2 : 1;  // for the minimum size, and that with headroom
     return estimate.reference_s / seeds *
            (1 + searches * load * (seeds + kRunsPerSearch / challenges));
