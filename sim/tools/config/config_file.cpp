@@ -242,8 +242,9 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   const bool is_result = is_result_json(text);
   if (!is_result) inline_extended_files(root, file);
   if (options.is_design_problem) mark_all_settings_as_assumed(root);
-  ConfigOverrides overrides = with_full_setting_names(
-      options, is_result ? *root.find("config") : root, usable_strength_names(root, registries));
+  ConfigOverrides overrides =
+      with_full_setting_names(options, is_result ? *root.find("config") : root, registries,
+                              usable_strength_names(root, registries));
   config.overridden = overrides.changes_settings() || overrides.seed;
   JsonValue given;
   if (is_result) {

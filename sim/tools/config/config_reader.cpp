@@ -21,6 +21,7 @@
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/given_settings.h"
 #include "sim/tools/config/known_names.h"
+#include "sim/tools/config/late_load_changes.h"
 #include "sim/tools/config/listed_defaults.h"
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/merged_config.h"
@@ -123,6 +124,11 @@ class ConfigReader {
  private:
   std::string source_location(const JsonValue& v) const {
     return value_origin_text(v, config_.file);
+  }
+
+  void warn_once(const Problem& warning) {
+    if (std::ranges::count(config_.without_effect, warning) == 0)
+      config_.without_effect.push_back(warning);
   }
 
   void warn_unless_swept(const JsonValue& value, const char* setting, const std::string& why) {
@@ -373,9 +379,7 @@ class ConfigReader {
     JsonValue& config = point.config;
     ReadScenario reading =
         read_scenario(config, config_.file, config_.folder, registries_, &known_.hints());
-    for (const Problem& p : apply_shard_list_defaults(config, reading, config_)) {
-      if (std::ranges::count(config_.without_effect, p) == 0) config_.without_effect.push_back(p);
-    }
+    for (const Problem& p : apply_shard_list_defaults(config, reading, config_)) warn_once(p);
     auto& [scenario, report] = reading;
     if (report.errors.empty()) {
       if (!fit_.admit_challenge(point, scenario)) return;
@@ -394,6 +398,7 @@ class ConfigReader {
       }
       apply_input_file_defaults(config, scenario, config_, trace_lengths_);
       warn_of_tables_exempt_from_swept_placement(scenario, point.values);
+      for (const Problem& p : late_load_change_warnings(scenario, report.values)) warn_once(p);
     }
     for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
       const std::string at = fmt::format("/accept/{}", i);

@@ -119,8 +119,11 @@ std::vector<JsonValue> PointSelector::read_names(const JsonValue* list, const ch
 
 void PointSelector::report_unknown(std::string_view noun, const JsonValue& name,
                                    const std::vector<std::string>& names) const {
-  errors_.add(name, is_from_option(name) ? "" : "/select",
-              unknown_selection_text(noun, name, names));
+  errors_.add(
+      name, is_from_option(name) ? "" : "/select", unknown_selection_text(noun, name, names),
+      noun == "challenge" && !names.empty()
+          ? R"(to add your own: --set 'challenges.down={"events":[{"crash":[0]}]}' --challenge down)"
+          : "");
 }
 
 void PointSelector::choose_design(TopSettings& top) {

@@ -4,10 +4,14 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <set>
 
+#include "sim/config/outline.h"
 #include "sim/config/spellings.h"
 #include "sim/engine/error.h"
+#include "sim/tools/config/known_names.h"
+#include "sim/tools/settings/top_settings.h"
 
 namespace shardsim {
 
@@ -32,6 +36,8 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"strategy", "/store/placement/strategy"},
     {"vnodes", "/store/placement/virtual_nodes"},
     {"vnodes", "/lab/virtual_nodes", "lab"},
+    {"virtual_nodes", "/store/placement/virtual_nodes"},
+    {"virtual_nodes", "/lab/virtual_nodes", "lab"},
     {"throttle", "/store/rebalance/throttle"},
     {"mitigations", "/store/mitigations", "", true},
     {"timeout", "/clients/timeout"},
@@ -47,6 +53,7 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"largest", "/workload/largest", "", true},
     {"largest", "/lab/largest", "lab", true},
     {"value_size", "/workload/value_size"},
+    {"scan_length", "/workload/scan_length"},
     {"partition_by", "/orders/partition_by"},
     {"partition_by", "/time_series/partition_by", "time_series"},
     {"partition_by", "/analytics/partition_by", "analytics"},
@@ -71,7 +78,29 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"customers", "/orders/customers"},
 });
 
+/// "/video/rising/share" for "rising.share" in `video`, unless the name begins with one of `taken`.
+std::string name_in_section_of_system(const std::string& name, std::string_view system,
+                                      const std::vector<std::string>& taken,
+                                      const Registries& registries) {
+  const std::string pointer = to_json_pointer(name);
+  if (system.empty() || pointer.size() < 2) return name;
+  const std::string first = pointer.substr(1, pointer.find('/', 1) - 1);
+  if (std::ranges::count(taken, first) > 0) return name;
+  const std::string section = fmt::format("/{}", system);
+  return KnownSettings{registries, JsonValue::of_object()}.has(
+             to_json_pointer(section + "/" + first))
+             ? section + pointer
+             : name;
+}
+
 }  // namespace
+
+std::vector<std::string> top_level_names(const Registries& registries) {
+  Scenario blank{registries};
+  std::vector<std::string> names = top_level_field_names([&](Fields& f) { f.add(blank); });
+  std::ranges::copy(names_of_fields<TopSettings>(), std::back_inserter(names));
+  return names;
+}
 
 std::span<const ShortSettingName> short_setting_names() { return kShortSettingNames; }
 
@@ -102,7 +131,10 @@ std::string setting_of_grid_axis(std::string_view pointer) {
 }
 
 ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonValue& config,
+                                        const Registries& registries,
                                         std::span<const std::string> strengths) {
+  if (overrides.set.empty() && overrides.values.empty()) return overrides;
+  const std::vector<std::string> taken = top_level_names(registries);
   std::string system = config.find("system") == nullptr ? "" : config.find("system")->text;
   std::vector<Problem> ignored;  // the config's reader reports them
   for (const auto& [setting, value] : override_values(overrides, ignored)) {
@@ -111,7 +143,9 @@ ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonVal
   const auto full_name = [&](const std::string& name, const JsonValue& value) {
     const std::string full = full_name_for_value(name, value, system);
     const std::string word = full.starts_with('/') ? full.substr(1) : full;
-    return std::ranges::count(strengths, word) > 0 ? "/strengths/" + word : full;
+    return std::ranges::count(strengths, word) > 0
+               ? "/strengths/" + word
+               : name_in_section_of_system(full, system, taken, registries);
   };
   for (std::string& set : overrides.set) {
     const std::size_t equals = set.find('=');

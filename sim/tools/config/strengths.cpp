@@ -235,12 +235,10 @@ std::vector<std::string> usable_strength_names(const JsonValue& config,
     }
   }
   if (names.empty()) return names;
-  Scenario blank{registries};
-  for (const auto& taken :
-       {names_of_fields<TopSettings>(), top_level_field_names([&](Fields& f) { f.add(blank); })})
-    std::erase_if(names, [&](const std::string& name) {
-      return std::ranges::count(taken, to_json_pointer(name).substr(1)) > 0;
-    });
+  const std::vector<std::string> taken = top_level_names(registries);
+  std::erase_if(names, [&](const std::string& name) {
+    return std::ranges::count(taken, to_json_pointer(name).substr(1)) > 0;
+  });
   return names;
 }
 
