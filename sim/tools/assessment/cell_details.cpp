@@ -45,6 +45,7 @@ void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metric
     const auto is_above = [&](const PointRuns& p) { return p.mean(metric) > floor; };
     if (std::ranges::any_of(ranking.points, is_above)) append_unique(metrics, metric);
   };
+  add_if_above(kChallengeErrorsBefore, 0);
   for (const char* metric : {kChallengeErrors, kP99}) append_unique(metrics, metric);
   for (const char* metric : {kMaxUtilization, kMeanUtilization, kImbalance, kHottestKeyShare,
                              kDataMoved, kMaxStoredBytes})

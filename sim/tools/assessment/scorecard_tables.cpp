@@ -292,7 +292,8 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
   const std::vector<std::size_t> folded = challenges_to_fold(ranking, level);
   TextGrid overview(1, {GridCell{}});
   if (TextGrid grid = selected_cell_details(ranking, first_details);
-      !grid.empty() && (!is_overview || ranking.scorecards[0].designs.size() == 1)) {
+      !grid.empty() && (!is_overview || ranking.scorecards[0].designs.size() == 1 ||
+                        ranking.scorecards[0].challenges.size() == 1)) {
     details.blank_line().chart(
         [rows = std::move(grid)](const Terminal& t) { return terminal_grid(rows, t); });
   }

@@ -179,8 +179,9 @@ struct PartitionArguments : OutputFlags {
     add_value_option(command, "--over", over, "OPTION=V,V,...",
                      "Compare the values of an option: nodes=10,100; repeatable");
     add_replications_option(command, set, "Average over this many seeds [1]");
-    add_value_option(command, "-o,--out", out, "PATH",
-                     "Write a result file, or a folder of several, which `run` can repeat");
+    add_value_option(
+        command, "-o,--out", out, "PATH",
+        "Write a result file, or a folder of several, which `report` draws and `run` repeats");
     add_value_option(command, "--csv", csv, "DIR", "Write the tables as CSV");
     add_jobs_option(command, jobs, "Threads [one per core]");
     add_verbose_option(command, verbose);

@@ -5,12 +5,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/config/text.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/ranking/challenge_strength.h"
 
 namespace shardsim {
 
 namespace {
+
+JsonValue built_in_problem_of(const SystemKind& system) {
+  const std::string path = fmt::format("configs/{0}/{0}.json", system.name);
+  const auto file = std::ranges::find(embedded_files(), path, &EmbeddedFile::path);
+  return file == embedded_files().end() ? JsonValue::of_object() : parse_json(file->text, path);
+}
 
 Explanation explain_challenge(const std::string& name, JsonValue challenge,
                               const JsonValue& problem) {
@@ -36,10 +43,7 @@ Explanation explain_challenge(const std::string& name, JsonValue challenge,
 std::vector<Explanation> explain_challenges(const std::string& name, const Registries& registries) {
   std::vector<Explanation> found;
   for (const SystemKind* system : registries.systems) {
-    const std::string path = fmt::format("configs/{0}/{0}.json", system->name);
-    const auto file = std::ranges::find(embedded_files(), path, &EmbeddedFile::path);
-    if (file == embedded_files().end()) continue;
-    const JsonValue problem = parse_json(file->text, path);
+    const JsonValue problem = built_in_problem_of(*system);
     if (problem.find("challenges") == nullptr) continue;
     for (const auto& [own_name, challenge] : problem.find("challenges")->members) {
       const JsonValue* strength = value_at(challenge, "/strength/name");
@@ -56,6 +60,22 @@ std::vector<Explanation> explain_challenges(const std::string& name, const Regis
     }
   }
   return found;
+}
+
+std::string describe_problem_of(const SystemKind& system) {
+  const JsonValue problem = built_in_problem_of(system);
+  if (problem.find("designs") == nullptr || problem.find("challenges") == nullptr) return {};
+  const auto names_in = [&](const char* section) {
+    std::vector<std::string> names;
+    for (const auto& [name, entry] : problem.find(section)->members) {
+      names.push_back('"' + name + '"');
+      if (const JsonValue* strength = value_at(entry, "/strength/name"))
+        names.back() += " (" + strength->text + ")";
+    }
+    return join_with_commas(names);
+  };
+  return fmt::format("Designs: {}. Challenges, with their strengths: {}.", names_in("designs"),
+                     names_in("challenges"));
 }
 
 }  // namespace shardsim

@@ -11,4 +11,7 @@ namespace shardsim {
 /// name.
 std::vector<Explanation> explain_challenges(const std::string& name, const Registries& registries);
 
+/// The designs and challenges of a system's built-in problem, as sentences; empty if it has none.
+std::string describe_problem_of(const SystemKind& system);
+
 }  // namespace shardsim

@@ -70,6 +70,7 @@ Document explain_document(std::span<const Explanation> explanations) {
   for (const Explanation& e : explanations) {
     doc.text(e.alias_note).heading(fmt::format("{} ({})", e.name, e.kind));
     doc.note(e.summary).note(e.theory).note(e.source.empty() ? "" : "Source: " + e.source);
+    doc.note(e.problem);
     explain_operations(e.operations, doc);
     explain_settings(e, doc.blank_line());
     explain_metrics(e.metrics, doc.blank_line());
@@ -90,6 +91,7 @@ nlohmann::ordered_json explain_json(std::span<const Explanation> explanations) {
     OrderedJson json{{"name", e.name}, {"kind", e.kind}, {"summary", e.summary}};
     if (!e.theory.empty()) json["theory"] = e.theory;
     if (!e.source.empty()) json["source"] = e.source;
+    if (!e.problem.empty()) json["problem"] = e.problem;
     json["settings"] = OrderedJson::array();
     for (const FieldRow& r : e.settings) {
       OrderedJson row{{"pointer", r.pointer},

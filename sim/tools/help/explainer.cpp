@@ -319,6 +319,7 @@ Explanation Explainer::explain_system(const SystemKind& system) const {
   for (BuiltInScenario& scenario : built_in_scenarios()) {
     if (scenario.name == system.name) e.scenarios.push_back(std::move(scenario));
   }
+  e.problem = describe_problem_of(system);
   e.example = system.example;
   return e;
 }

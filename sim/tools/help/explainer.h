@@ -26,6 +26,7 @@ struct Explanation {
   std::string example{};  ///< a complete, runnable config
   std::vector<BuiltInScenario> scenarios{};
   std::string alias_note{};  ///< "cores is an alias of cluster.node.servers."; usually empty
+  std::string problem{};     ///< see describe_problem_of()
 };
 
 /// Looks up names and terms, ignoring case, by one rule:

@@ -643,7 +643,8 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
   const bool is_search = !searched.empty();
   const ConfigFormatter setup{config, first_run, std::move(searched)};
   const std::string assumed = setup.describe_assumed_defaults();
-  const std::string given = is_search ? "" : setup.describe_given_values();
+  const std::string given =
+      is_search && config.challenges.empty() ? "" : setup.describe_given_values();
   return doc.title(config.name + ": " + setup.describe_simulated_setup())
       .text(given.empty() ? "" : "Given: " + given)
       .text(assumed.empty() ? "" : "Assumed: " + assumed)

@@ -72,7 +72,8 @@ void simplify_load(JsonValue& settings, bool is_rate_swept) {
   take_setting_from_config(settings, kOperationRatesSetting);
 }
 
-void list_values_named(const std::string& name, const JsonValue& settings,
+/// Takes the setting out of `settings`, so that no other name lists it again.
+void list_values_named(const std::string& name, JsonValue& settings,
                        const std::function<bool(std::string_view)>& is_swept,
                        StatedValues& values) {
   const JsonValue* system = settings.find("system");
@@ -87,6 +88,21 @@ void list_values_named(const std::string& name, const JsonValue& settings,
     append_unique(value.is_assumed ? values.assumed : values.given,
                   fmt::format("{}{}={}", name, member,
                               is_computed ? fmt::format("{:.7g}", value.number()) : value.text));
+  }
+  take_setting_from_config(settings, setting);
+}
+
+/// Leaves out lists and top-level settings: the title has the events, the system and the product.
+void list_other_options(const JsonValue& settings,
+                        const std::function<bool(std::string_view)>& is_swept,
+                        StatedValues& values) {
+  for (const auto& [pointer, value] : leaf_values_at(settings)) {
+    if (!is_from_option(value) || value.is_assumed || value.text.empty() || is_swept(pointer) ||
+        pointer.rfind('/') == 0)
+      continue;
+    std::string name = pointer.substr(1);
+    std::ranges::replace(name, '/', '.');
+    values.given.push_back(name + "=" + value.text);
   }
 }
 
@@ -122,6 +138,7 @@ StatedValues stated_values_of(const ConfigFile& config,
     list_values_named(std::string{entry.name}, settings, is_swept, values);
   for (const char* name : kFurtherListedSettings)
     list_values_named(name, settings, is_swept, values);
+  list_other_options(settings, is_swept, values);
   return values;
 }
 

@@ -243,22 +243,39 @@ std::vector<std::string> legend_of_recommended(const Ranking& ranking,
   return legend;
 }
 
+/// Leaves out the swept strengths, which the table has.
+std::string strengths_line_of_sweep(const Ranking& ranking) {
+  const auto line_of = [](Scorecard card) {
+    for (ScorecardCell& cell : card.designs[card.chosen].cells) {
+      if (selected_value(card.conditions, "/strengths/" + cell.strength.name) != nullptr)
+        cell.strength = {};
+    }
+    return strengths_line(card);
+  };
+  const Scorecard& first = ranking.scorecards[0];
+  const std::string line = line_of(first);
+  const bool is_constant = std::ranges::all_of(
+      ranking.scorecards, [&](const Scorecard& card) { return line_of(card) == line; });
+  return line +
+         (is_constant || line.empty() ? "" : " (at " + conditions_name(first.conditions) + ")");
+}
+
 Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capacity,
                               Verbosity level) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> lines = ranked.summary.lines;
   if (std::string overview = changing_recommendation_line(ranking);
       !overview.empty() && level != Verbosity::verbose) {
-    const Scorecard& first = ranking.scorecards[0];
     lines = ranking.criteria.notes.lines;
-    if (std::string strengths = strengths_line(first); !strengths.empty())
-      lines.insert(lines.begin(), strengths + " (at " + conditions_name(first.conditions) + ")");
+    if (std::string strengths = strengths_line_of_sweep(ranking); !strengths.empty())
+      lines.insert(lines.begin(), std::move(strengths));
     lines.insert(lines.begin(), std::move(overview));
   }
   bool may_lack_capacity = false;
   for (const Scorecard& card : ranking.scorecards) {
     for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
-      if (cell.cause.empty() && !cell.has_headroom()) may_lack_capacity = true;
+      const bool lacks_replicas = cell.loses_data && cell.utilization <= cell.max_utilization;
+      if (cell.cause.empty() && !cell.has_headroom() && !lacks_replicas) may_lack_capacity = true;
     }
   }
   if (const std::vector<std::string>& omitted = ranked.config.omitted_challenges; !omitted.empty())

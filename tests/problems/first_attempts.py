@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""Goal: a natural first command gets its answer, or a message that leads to it.
+
+Method: small problems under seed 1, so there are no false positives."""
+import re
+import shlex
+
+from commands import HOT_KEY, SHORT, TINY, CommandTest, main
+
+PROBLEM = TINY | {"designs": {"plain": {}, "fast": {"service": "250us"}}, "challenges": {"hot key": HOT_KEY}}
+
+
+class FirstAttempts(CommandTest):
+    def test_setting_of_the_system_needs_no_prefix(self):
+        config = self.result("orders", "by customer", by_time="global", **{"split.into": 7}, **SHORT)["config"]
+        self.assertEqual((config["orders"]["by_time"], config["orders"]["split"]["into"]), ("global", 7))
+        self.assertEqual(len(self.cards("orders", "--design=by customer", "--challenge=normal",
+                                        "--over=range_orders=10,20", **SHORT)), 2)
+        self.assertIn("no such setting", self.say("check", "feed", by_time="global", status=2))
+
+    def test_top_level_name_wins_over_one_in_the_section_of_the_system(self):
+        config = self.result("analytics", "by client", **{"clients.retries": 5}, **SHORT)["config"]
+        self.assertEqual(config["clients"]["retries"], 5)
+
+    def test_header_repeats_each_option_once(self):
+        for command in (["run"], ["capacity", "--fewest-nodes"]):
+            text = self.words(command[0], "orders", *command[1:], "--design=by customer", "--challenge=normal",
+                              virtual_nodes=16, lines=2, **SHORT)
+            given = re.search("Given: (.*) Assumed:", text)[1]
+            self.assertEqual((given.count("=16"), given.count("orders.lines=2")), (1, 1), given)
+
+    def test_change_of_the_load_after_the_end_of_a_challenge_gets_a_warning(self):
+        def warns(**settings):
+            return "a challenge ends before" in self.words("check", "video", "--design=by creator", "--json",
+                                                           "--challenge=normal", **settings)
+        self.assertTrue(warns(**{"rising.share": 0.4}))
+        self.assertFalse(warns(**{"rising.over": "100ms"}))
+        for time, is_late in (("20s", True), ("300ms", False)):
+            self.assertEqual(warns(rate=[["0s", "5k/s"], [time, "6k/s"]]), is_late)
+            self.assertEqual(warns(**{"workload.keys.flash": [{"at": time, "share": 0.1}]}), is_late)
+
+    def test_hint_for_an_unknown_challenge_takes_a_node_down(self):
+        hint = self.say("run", PROBLEM, "--challenge=node crash", status=2).split("your own:")[1]
+        (cell,) = self.card(PROBLEM, *shlex.split(hint))["designs"][0]["cells"]
+        self.assert_within(cell["errors"], 1 / 6, 0.2)
+
+    def test_lost_disk_without_replicas_shows_its_errors_and_offers_no_sizing(self):
+        text = self.words("run", "feed", "--design=hybrid", "--challenge=lost disk", replicas=1)
+        self.assertRegex(text, r"errors while adapting [1-9]")
+        self.assertNotIn("--fewest-nodes", text)
+
+    def test_sweep_in_one_challenge_has_the_imbalance_and_does_not_repeat_its_strength(self):
+        text = self.words("run", PROBLEM, "--challenge=hot key", "--over=hot=50%,100%")
+        self.assertIn("imbalance", text)
+        self.assertNotIn("Strengths", text)
+
+    def test_explanation_of_a_system_names_its_designs_and_strengths(self):
+        self.assertRegex(self.words("explain", "orders"), r'"by order ID".*"huge customers" \(huge_customers\)')
+
+
+if __name__ == "__main__":
+    main()
