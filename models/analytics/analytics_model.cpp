@@ -30,6 +30,7 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
   std::vector<std::string> deciding_settings() const override {
     return {fmt::format("analytics.partitions={}", config_.partitions),
             "analytics.pane=" + text_of(config_.pane),
+            fmt::format("analytics.pages={}", config_.pages),
             fmt::format("analytics.batch_events={}", config_.batch_events)};
   }
   bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }

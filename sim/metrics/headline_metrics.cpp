@@ -17,6 +17,11 @@ std::string resolve_metric_pointer(std::string_view metric_name) {
     metric_name.remove_suffix(kErrors.size());
     return metric_pointer(fmt::format("ops.{}.latency_us.never_fraction", metric_name));
   }
+  if (constexpr std::string_view kErrors = ".errors";
+      metric_name.starts_with("ops.") && metric_name.ends_with(kErrors)) {
+    metric_name.remove_suffix(kErrors.size());
+    return metric_pointer(fmt::format("{}.latency_us.never_fraction", metric_name));
+  }
   // Tables and SLOs label an operation's latency "get p99".
   const std::size_t space = metric_name.find(" p");
   if (space == std::string_view::npos) return metric_pointer(metric_name);

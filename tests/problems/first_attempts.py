@@ -39,6 +39,31 @@ class FirstAttempts(CommandTest):
             self.assertEqual(warns(rate=[["0s", "5k/s"], [time, "6k/s"]]), is_late)
             self.assertEqual(warns(**{"workload.keys.flash": [{"at": time, "share": 0.1}]}), is_late)
 
+    def test_search_warns_of_a_change_that_its_trials_may_miss(self):
+        plain = {key: TINY[key] for key in ("system", "cluster", "store", "workload")} | {"duration": "3s"}
+        for command in (["capacity"], ["run", "--over=nodes=3,6"]):
+            for time in ("2s", "0s"):
+                text = self.words(command[0], plain, *command[1:], "--seeds=2",
+                                  **{"workload.keys.flash": [{"at": time, "share": 0.1}]})
+                self.assertEqual("may end before this time" in text, time == "2s", text)
+
+    def test_speed_of_the_disk_is_stated_and_has_short_names(self):
+        text = self.words("run", "orders", "--design=by customer", "--challenge=normal", memory="1GB", disk="1TB",
+                          **{"disk.read": "200us"}, **SHORT)
+        self.assertRegex(text, r"Given: .*disk=1TB, disk.read=200us.* Assumed: .*disk.places=32")
+
+    def test_selection_shows_the_operation_that_always_fails(self):
+        down = ["video", "--design=by video", '--set=challenges.down={"events":[{"crash":[0]}]}', "--challenge=down"]
+        text = self.words("run", *down, replicas=1)
+        self.assertIn("tag errors 100%", text)
+        self.assertNotIn("--fewest-nodes", text)
+        self.assertEqual(self.card(*down, "--rank-by=ops.tag.errors")["result"], "by_metric")
+
+    def test_hint_for_the_load_after_a_join_ends_the_move(self):
+        join = ["orders", "--design=by customer", "--challenge=join"]
+        hint = re.search("headroom; (--set .*?) shows the load", self.words("run", *join))[1]
+        self.assertFalse(self.card(*join, *hint.split())["designs"][0]["cells"][0]["streaming"])
+
     def test_hint_for_an_unknown_challenge_takes_a_node_down(self):
         hint = self.say("run", PROBLEM, "--challenge=node crash", status=2).split("your own:")[1]
         (cell,) = self.card(PROBLEM, *shlex.split(hint))["designs"][0]["cells"]

@@ -50,8 +50,17 @@ void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metric
   for (const char* metric : {kMaxUtilization, kMeanUtilization, kImbalance, kHottestKeyShare,
                              kDataMoved, kMaxStoredBytes})
     add_if_above(metric, 0);
-  for (const std::string& operation : operations_by_frequency(ranking))
+  for (const MetricName& metric : background_work_metrics()) {
+    if (metric.background == Background::lag) add_if_above(metric.pointer, 0);
+  }
+  const std::vector<std::string> operations = operations_by_frequency(ranking);
+  for (const std::string& operation : operations) {
+    if (operations.size() > 1) {
+      add_if_above(operation + "/latency_us/p99", 0);
+      add_if_above(operation + "/latency_us/never_fraction", 0);
+    }
     add_if_above(operation + "/partitions_touched", 1);
+  }
 }
 
 }  // namespace

@@ -231,10 +231,11 @@ std::string streaming_note(const Ranking& ranking) {
     }
   }
   if (challenges.empty()) return {};
-  return fmt::format(
-      "Data still moves in {}, which need{} no headroom{}", join_with_and(challenges),
-      challenges.size() == 1 ? "s" : "",
-      shows_finished_move ? "" : "; --set store.rebalance.instant=true shows the load after that");
+  return fmt::format("Data still moves in {}, which need{} no headroom{}",
+                     join_with_and(challenges), challenges.size() == 1 ? "s" : "",
+                     shows_finished_move ? ""
+                                         : "; --set store.rebalance.instant=true --set "
+                                           "challenge.adapt=500ms shows the load after that");
 }
 
 /// Explains the cells, and the marks that occur in them.

@@ -5,6 +5,7 @@
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/config/config_file.h"
 
 namespace shardsim {
 
@@ -13,5 +14,8 @@ namespace shardsim {
 /// expect minutes.
 std::vector<Problem> late_load_change_warnings(const Scenario& scenario,
                                                const std::vector<ResolvedValue>& values);
+
+/// For a search without challenges, whose trials may end before a flash crowd or a ramp does.
+std::vector<Problem> warnings_of_changes_that_trials_miss(const ConfigFile& config);
 
 }  // namespace shardsim

@@ -27,6 +27,8 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"cores", "/cluster/node/servers"},
     {"memory", "/cluster/node/memory"},
     {"disk", "/cluster/node/disk/size"},
+    {"disk.read", "/cluster/node/disk/read"},
+    {"disk.places", "/cluster/node/disk/places"},
     {"price", "/cluster/prices/node"},
     {"zones", "/cluster/topology/zones"},
     {"zones", "/lab/zones", "lab"},
@@ -109,7 +111,9 @@ std::string full_setting_name(const std::string& name, std::string_view system) 
   const std::string_view path = std::string_view{pointer}.substr(1);
   const ShortSettingName* found = nullptr;
   for (const ShortSettingName& entry : kShortSettingNames) {
-    const bool matches = entry.has_members ? is_within(path, entry.name) : path == entry.name;
+    std::string own{entry.name};
+    std::ranges::replace(own, '.', '/');
+    const bool matches = entry.has_members ? is_within(path, own) : path == own;
     if (matches && (found == nullptr || is_same_name_respelled(entry.system, system)))
       found = &entry;
   }

@@ -17,6 +17,7 @@
 #include "sim/scenario/product_defaults.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/tools/assessment/not_modeled.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/event_text.h"
@@ -157,6 +158,10 @@ class ConfigFormatter {
     if (const std::string caches = describe_free_caches(); !caches.empty()) parts.push_back(caches);
     add("/cluster/node/contention", describe_contention());
     add("/cluster/node/memory", "all data in memory");
+    if (scenario_->challenge.on && scenario_->cluster.node.storage.memory.count > 0) {
+      add_value("/cluster/node/disk/read", "disk.read={}");
+      add_value("/cluster/node/disk/places", "disk.places={}");
+    }
     if (has_limited_space(scenario_->cluster)) {
       parts.emplace_back("no space for compaction or snapshots");
     } else if (scenario_->challenge.on) {
@@ -229,6 +234,12 @@ class ConfigFormatter {
       return !is_swept(setting) &&
              (value == nullptr || (value->is_assumed && !is_from_option(*value)));
     };
+    for (const std::string name : {"at", "adapt"}) {  // "normal" has no time to adapt
+      if (const JsonValue* time =
+              config_.resolution ? value_at(config_.resolution->first.config, "/challenge/" + name)
+                                 : nullptr)
+        terms.push_back(fmt::format("challenge.{}={}", name, time->text));
+    }
     terms.push_back("challenge.window=" + text_of(scenario_->challenge.window));
     std::erase_if(terms, [&](const std::string& term) {
       const std::string setting = to_json_pointer(term.substr(0, term.find('=')));
@@ -246,7 +257,9 @@ class ConfigFormatter {
                                      {"get", service.get.mean()},
                                      {"put", service.put.mean()},
                                      {"scan", service.scan.mean()},
-                                     {"scan_row", service.scan_row.mean()}}) {
+                                     {"scan_row", service.scan_row.mean()},
+                                     {"multi_put", service.multi_put.mean()},
+                                     {"read_kib", service.read_kib}}) {
       if (time > Duration{0} && std::ranges::count(given, name) == 0)
         parts.push_back(fmt::format("{} {}", name, text_of(time)));
     }

@@ -175,7 +175,7 @@ std::string SizingOutput::what_would_help(const SustainedLoad& design) const {
   std::vector<std::string> ways;
   if (limit == "CPU") ways.emplace_back("more cores per node");
   if (limit == "disk space" || limit == "memory" || limit == "stored data")
-    ways.emplace_back("more space per node, or smaller partitions");
+    ways.emplace_back("more space per node, or a design that splits its largest partition key");
   if (const ChallengeStrength strength = limiting_strength(design); strength.is_of_workload)
     ways.push_back("a lower " + strength.name);
   return fmt::format("{}", fmt::join(ways, ", or "));

@@ -271,10 +271,12 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
       lines.insert(lines.begin(), std::move(strengths));
     lines.insert(lines.begin(), std::move(overview));
   }
+  const bool has_one_replica = ranked.config.first->system_properties().replicas == 1;
   bool may_lack_capacity = false;
   for (const Scorecard& card : ranking.scorecards) {
     for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
-      const bool lacks_replicas = cell.loses_data && cell.utilization <= cell.max_utilization;
+      const bool lacks_replicas = (cell.loses_data || (cell.errors > 0 && has_one_replica)) &&
+                                  cell.utilization <= cell.max_utilization;
       if (cell.cause.empty() && !cell.has_headroom() && !lacks_replicas) may_lack_capacity = true;
     }
   }
