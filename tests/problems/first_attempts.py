@@ -35,6 +35,8 @@ class FirstAttempts(CommandTest):
                                                            "--challenge=normal", **settings)
         self.assertTrue(warns(**{"rising.share": 0.4}))
         self.assertFalse(warns(**{"rising.over": "100ms"}))
+        self.assertFalse(warns(**{"rising.share": 0}))
+        self.assertFalse(warns(accept=["video.rising.over"], **{"rising.share": 0.4}))
         for time, is_late in (("20s", True), ("300ms", False)):
             self.assertEqual(warns(rate=[["0s", "5k/s"], [time, "6k/s"]]), is_late)
             self.assertEqual(warns(**{"workload.keys.flash": [{"at": time, "share": 0.1}]}), is_late)
@@ -51,6 +53,7 @@ class FirstAttempts(CommandTest):
         text = self.words("run", "orders", "--design=by customer", "--challenge=normal", memory="1GB", disk="1TB",
                           **{"disk.read": "200us"}, **SHORT)
         self.assertRegex(text, r"Given: .*disk=1TB, disk.read=200us.* Assumed: .*disk.places=32")
+        self.assertIn("disk.read=100us", self.words("run", PROBLEM, memory="1MB", **SHORT))
 
     def test_selection_shows_the_operation_that_always_fails(self):
         down = ["video", "--design=by video", '--set=challenges.down={"events":[{"crash":[0]}]}', "--challenge=down"]

@@ -96,6 +96,33 @@ class Shortcuts(CommandTest):
         self.assertEqual((design["sized"]["nodes"], design["sized"]["challenge"]), (None, "hot key"))
         self.assertLessEqual(len(design["trials"]), 8)
 
+    def quick_store(self, design, *challenges, status=0, options=("--quick",), **settings):
+        text = self.say("capacity", "kv_store", "--json", "--fewest-nodes", "--design", design, *options,
+                        *(f"--challenge={name}" for name in ("normal", *challenges)), status=status, rate="2k",
+                        **settings)
+        return json.loads(text)["strategies"][0]["sized"]
+
+    def test_quick_sizing_counts_the_routers_of_an_earlier_peak(self):
+        # 6,000 requests/s at 2 ms need over 15 cores with headroom.
+        sized = self.quick_store("ring", "hot reads", "after leave", hot_reads="200%",
+                                 **{"cluster.routers": {"cores": 1, "per_request": "2ms"}})
+        self.assertEqual(sized["routers"], 18)
+
+    def test_quick_sizing_repeats_a_join_that_passed_on_three_nodes(self):
+        sized = self.quick_store("modulo", "join", "peak", status=3, **{"challenges.peak": {"rate_factor": 8}})
+        self.assertEqual(sized["challenge"], "join")
+
+    def test_idle_cluster_grows_until_a_rebuild_meets_its_bound(self):
+        # 92 GB over the 1.2 GB that a node receives in five minutes.
+        for options in (["--quick"], []):
+            sized = self.quick_store("ring", "lost disk", options=options, slo=["rebalance.rebuild.time_s < 5m"])
+            self.assert_within(sized["nodes"], 77, 0.25)
+
+    def test_timed_change_of_the_system_is_never_screened(self):
+        text = self.say("capacity", "video", "--json", "--fewest-nodes", "--quick", "--design=global indexes",
+                        "--challenge=normal", rate="40k", cores=8, rising={"at": "200ms", "over": "0s"})
+        self.assertFalse(any(trial["screened"] for trial in json.loads(text)["strategies"][0]["trials"]))
+
     def test_quick_capacity_needs_a_load_to_size_for(self):
         self.assertIn("--fewest-nodes", self.say("capacity", PROBLEM, "--quick", status=2))
 

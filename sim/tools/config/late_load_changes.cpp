@@ -1,6 +1,7 @@
 #include "sim/tools/config/late_load_changes.h"
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 
 #include "sim/config/quantities.h"
@@ -26,8 +27,14 @@ std::vector<LateChange> changes_after(Duration end, const std::vector<ResolvedVa
   for (const ResolvedValue& v : values) {
     if (!v.pointer.ends_with("/at") || is_within(v.pointer, "/events")) continue;
     const Duration left = end - time_of_load_change(parse_json(v.value, v.pointer));
-    const auto ramp = std::ranges::find(values, v.pointer.substr(0, v.pointer.rfind('/')) + "/over",
-                                        &ResolvedValue::pointer);
+    const auto sibling = [&](const char* name) {
+      return std::ranges::find(values, v.pointer.substr(0, v.pointer.rfind('/') + 1) + name,
+                               &ResolvedValue::pointer);
+    };
+    if (const auto share = sibling("share");
+        share != values.end() && parse_json(share->value, share->pointer).number() == 0)
+      continue;
+    const auto ramp = sibling("over");
     if (left <= Duration{0}) {
       late.push_back({v.pointer, "this time"});
     } else if (ramp != values.end()) {
@@ -54,6 +61,7 @@ std::vector<Problem> late_load_change_warnings(const Scenario& scenario,
     late.push_back({rate->pointer, "its last step"});
   std::vector<Problem> warnings;
   for (const auto& [setting, what] : late) {
+    if (std::ranges::count(scenario.accept, setting, to_json_pointer) > 0) continue;
     warnings.push_back({Problem::Kind::warning, setting, "a challenge ends before " + what,
                         "state a shorter time, or lengthen /challenge/adapt"});
   }
@@ -61,13 +69,14 @@ std::vector<Problem> late_load_change_warnings(const Scenario& scenario,
 }
 
 std::vector<Problem> warnings_of_changes_that_trials_miss(const ConfigFile& config) {
+  constexpr Duration kNegligibleTime = std::chrono::milliseconds{10};
   std::vector<Problem> warnings;
   if (config.first->challenge.on) return warnings;
   // A sweep may add the change to its later points only.
   for (const Point* point : {&config.points.front(), &config.points.back()}) {
     const ReadReport report =
         read_scenario(point->config, config.file, config.folder, *config.registries).report;
-    for (const auto& [setting, what] : changes_after(Duration{1}, report.values)) {
+    for (const auto& [setting, what] : changes_after(kNegligibleTime, report.values)) {
       if (std::ranges::count(warnings, setting, &Problem::setting) > 0 ||
           std::ranges::count(config.first->accept, setting, to_json_pointer) > 0)
         continue;

@@ -146,7 +146,8 @@ void PointSelector::select_challenges(std::vector<NamedChallenge>& challenges) {
     (runs ? config_.challenges : config_.omitted_challenges).push_back(challenge.name);
   }
   if (config_.notes.is_quick && challenges.empty())
-    errors_.add({}, "", "--quick skips cells of a scorecard, but the config has no challenges");
+    errors_.add({}, "",
+                "--quick shortens the runs of challenges, but the config has no challenges");
   for (const JsonValue& name : challenges_) {
     if (std::ranges::count(names, name.text) == 0) report_unknown("challenge", name, names);
   }

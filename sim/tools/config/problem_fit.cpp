@@ -251,7 +251,8 @@ void ProblemFit::note_kind_of_challenge(const Point& point) {
   if (std::ranges::any_of(challenge->section, is_timed_value) ||
       std::ranges::any_of(challenge->changes, is_timed_value) ||
       std::ranges::any_of(
-          std::array{"/workload", "/events", "/faults", "/cluster/node/pauses", "/cluster/classes"},
+          std::array{"/workload", "/events", "/faults", "/cluster/node/pauses", "/cluster/classes",
+                     "/video/rising", "/time_series/roll_over", "/feed/watch"},
           is_timed_section) ||
       std::ranges::any_of(std::array{"/warmup", "/challenge/at", kTimeToAdapt, "/challenge/window"},
                           is_stated_by_user))

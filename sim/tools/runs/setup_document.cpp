@@ -18,6 +18,7 @@
 #include "sim/scenario/stored_space.h"
 #include "sim/tools/assessment/not_modeled.h"
 #include "sim/tools/config/resolver.h"
+#include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/event_text.h"
@@ -158,10 +159,6 @@ class ConfigFormatter {
     if (const std::string caches = describe_free_caches(); !caches.empty()) parts.push_back(caches);
     add("/cluster/node/contention", describe_contention());
     add("/cluster/node/memory", "all data in memory");
-    if (scenario_->challenge.on && scenario_->cluster.node.storage.memory.count > 0) {
-      add_value("/cluster/node/disk/read", "disk.read={}");
-      add_value("/cluster/node/disk/places", "disk.places={}");
-    }
     if (has_limited_space(scenario_->cluster)) {
       parts.emplace_back("no space for compaction or snapshots");
     } else if (scenario_->challenge.on) {
@@ -240,9 +237,14 @@ class ConfigFormatter {
                                  : nullptr)
         terms.push_back(fmt::format("challenge.{}={}", name, time->text));
     }
+    if (const NodeConfig& node = scenario_->cluster.node; node.storage.reads_from_disk()) {
+      terms.push_back("disk.read=" + text_of(node.storage.read.mean()));
+      terms.push_back(fmt::format("disk.places={}", node.storage.places));
+    }
     terms.push_back("challenge.window=" + text_of(scenario_->challenge.window));
     std::erase_if(terms, [&](const std::string& term) {
-      const std::string setting = to_json_pointer(term.substr(0, term.find('=')));
+      const std::string setting =
+          to_json_pointer(full_setting_name(term.substr(0, term.find('=')), ""));
       return !is_assumed(setting) ||
              (is_swept("/cluster/nodes") && setting_as_text(setting) == "auto");
     });

@@ -39,7 +39,7 @@ class CapacityWriter {
         .table(std::move(csv), TableIn::csv);
     if (options_.rate) doc_.note(sizing.legend());
     doc_.note(format_counted_noun(options_.seeds, "seed") +
-              (any_limit ? describe_precision() : ""));
+              (any_limit || is_quick_sizing(config_, options_) ? describe_precision() : ""));
     doc_.append(legend_document(names_.legend())).blank_line();
     if (any_limit && !has_challenges_) write_best_design_details(found_.points[found_.best]);
     doc_.blank_line().append(warnings_document(found_.assessment->warnings));

@@ -11,6 +11,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
@@ -42,6 +43,19 @@ bool fails_at_any_load(const MetricValues& run) {
   const DesignCheck failure = run.challenge()->verdict.failure;
   return failure == DesignCheck::data_moved || failure == DesignCheck::refused ||
          (failure == DesignCheck::data_loss && run[kChallengePeak] < kOverloadedPeak);
+}
+
+/// The highest ratio of a move's time to its bound; 0 without one.
+double move_time_usage_in(const LoadOutcome& outcome) {
+  double usage = 0;
+  if (outcome.metrics == nullptr) return usage;
+  for (const MeasuredBound& bound : outcome.metrics->challenge()->bounds) {
+    if (bound.is_upper && std::ranges::any_of(kTimedMoves, [&](const TimedMove& move) {
+          return bound.metric == move.time;
+        }))
+      usage = std::fmax(usage, bound.usage());
+  }
+  return usage;
 }
 
 double space_usage_in(const ChallengeOutcome& cell) {
@@ -264,8 +278,17 @@ bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
              does_data_stay_on_one_node(failed, other.second);
     });
   }
-  return (failed.load >= first_load_ && fails_at_any_load(metrics)) ||
-         (failed.load >= 2 * first_load_ && metrics[kMeanUtilization] < kIdleUtilization);
+  if (failed.load >= first_load_ && fails_at_any_load(metrics)) return true;
+  // More nodes shorten a move even if they are idle, unless one large key decides its time.
+  const double usage = move_time_usage_in(failed);
+  const bool may_move_faster = usage > 1 && std::ranges::none_of(outcomes_, [&](const auto& entry) {
+                                 const LoadOutcome& smaller = entry.second;
+                                 return smaller.challenge == failed.challenge &&
+                                        failed.load > 1.5 * smaller.load && !smaller.invalid &&
+                                        usage >= 0.9 * move_time_usage_in(smaller);
+                               });
+  return !may_move_faster && failed.load >= 2 * first_load_ &&
+         metrics[kMeanUtilization] < kIdleUtilization;
 }
 
 MetricValues ChallengeTrials::harms_at(const LoadOutcome& passed) const {

@@ -96,12 +96,17 @@ class ClusterSizer {
   EstimatedSize estimate(const std::function<void(std::uint32_t, const std::string&)>& on_growth) {
     EstimatedSize result{{.nodes = round_up(p_.min_nodes), .zones = zones_, .is_estimate = true}};
     SizedCluster& sized = result.sized;
-    for (const std::size_t test : tests_) {
+    const auto is_normal = [&](std::size_t test) {
+      return std::ranges::count(normal_tests_, test) > 0;
+    };
+    std::vector<std::size_t> queue = tests_;
+    std::ranges::stable_partition(queue, is_normal);
+    for (std::size_t i = 0; i < queue.size(); ++i) {
+      const std::size_t test = queue[i];
       const std::uint32_t before = sized.nodes;
       sized.nodes = smallest_size_for(
-          test, before, test == 0 ? std::max(before, round_up(p_.cluster.nodes)) : before);
-      if (test == 0 && !normal_tests_.empty()) sized.normal_nodes = sized.nodes;
-      if (sized.nodes == before && test > 0) continue;
+          test, before, i == 0 ? std::max(before, round_up(p_.cluster.nodes)) : before);
+      if (is_normal(test)) sized.normal_nodes = sized.nodes;
       sized.limit = limit_.limit;
       sized.challenge = limit_.outcome.challenge;
       if (sized.nodes == 0) {
@@ -109,8 +114,12 @@ class ClusterSizer {
           limit_.outcome.failure = limit_.limit + " has too little headroom";
         return {.sized = sized, .failed = limit_.outcome};
       }
-      result.passed = trial(test, sized.nodes, caches_).outcome;
-      on_growth(sized.nodes, result.passed->challenge);
+      const LoadOutcome& passed = trial(test, sized.nodes, caches_).outcome;
+      // Few nodes move other shares of the data, so joins and leaves come again at the end.
+      if (i < tests_.size() && (*passed.metrics)[kChallengeMoved] > 0) queue.push_back(test);
+      if (sized.nodes == before && i > 0) continue;
+      result.passed = passed;
+      on_growth(sized.nodes, passed.challenge);
     }
     count_machines(sized);
     return result;
@@ -141,9 +150,13 @@ class ClusterSizer {
     return trial(test, nodes, caches_);
   }
 
-  bool is_predicted_minimum(const SizeTrial& passed) const {
-    const double nodes = passed.outcome.load;
-    return (1 + p_.tolerance) * round_up(nodes * passed.utilization / (1 - p_.headroom)) >= nodes;
+  /// Whether a full run of the limiting challenge predicts that the next smaller size lacks
+  /// headroom.
+  bool is_predicted_minimum(const SizeTrial& last) const {
+    const double nodes = last.outcome.load;
+    return last.has_headroom && !last.outcome.is_screened && !limit_.limit.empty() &&
+           limit_.outcome.challenge == last.outcome.challenge &&
+           (1 + p_.tolerance) * round_up(nodes * last.utilization / (1 - p_.headroom)) >= nodes;
   }
 
   /// The smallest size from `lowest` on that passes one test; 0 if more nodes stop helping. The
@@ -163,21 +176,23 @@ class ClusterSizer {
       }
       if (passed > 0 && (passed <= lowest || passed <= (1 + p_.tolerance) * (lowest - unit_)))
         return passed;
+      if (is_estimate_ && is_predicted_minimum(last)) return passed;
       const bool is_busy = last.utilization > 1 - p_.headroom;
-      if (is_estimate_ && passed == 0 && last.outcome.is_hopeless) break;
       const bool has_improved = is_busy && last.utilization < 0.9 * earlier_utilization;
-      if (passed == 0 && runs > kPredictedRuns + 2 && !has_improved) break;
-      earlier_utilization = last.utilization;
+      // An estimate has no minimum to start from, so it gives up where the search for that would.
+      const bool gives_up = is_estimate_ && !last.outcome.passes()
+                                ? last.outcome.is_hopeless
+                                : runs > kPredictedRuns + 2 && !has_improved;
+      if (passed == 0 && gives_up) break;
+      earlier_utilization = last.outcome.passes() || !is_estimate_ ? last.utilization : HUGE_VAL;
       double aim = nodes * last.utilization / (1 - p_.headroom);
-      if (runs > kPredictedRuns || !(last.has_headroom || is_busy))
+      if (is_estimate_ && last.hides_demand()) {
+        aim = passed > 0 ? (nodes + passed) / 2.0 : nodes * (runs > kPredictedRuns ? 4.0 : 2.0);
+      } else if (runs > kPredictedRuns || !(last.has_headroom || is_busy)) {
         aim = passed > 0              ? (lowest + passed - unit_) / 2.0
               : runs > kPredictedRuns ? 2.0 * nodes
                                       : lowest;
-      if (is_estimate_ && last.hides_demand())
-        aim = passed > 0 ? (nodes + passed) / 2.0 : 2.0 * nodes;
-      if (is_estimate_ && last.has_headroom && !last.outcome.is_screened && !limit_.limit.empty() &&
-          limit_.outcome.challenge == last.outcome.challenge && is_predicted_minimum(last))
-        return passed;
+      }
       nodes = std::max(
           lowest, round_up(std::fmin(aim, passed > 0 ? passed - unit_ : p_.max_nodes - unit_ + 1)));
     }
@@ -200,9 +215,12 @@ class ClusterSizer {
 
   void count_machines(SizedCluster& sized) {
     std::vector<const LoadOutcome*> at_size;
+    double router_load = 0;  // an estimate may have met the peak load at a smaller size
     for (const auto& [key, known] : trials_) {
       if (known.outcome.metrics && std::get<1>(key) == sized.nodes && std::get<2>(key) == caches_)
         at_size.push_back(&known.outcome);
+      if (is_estimate_ && known.has_headroom)
+        router_load = std::fmax(router_load, (*known.outcome.metrics)[kRouterCores]);
     }
     const auto highest = [&](const char* metric) {
       double value = NAN;
@@ -219,7 +237,8 @@ class ClusterSizer {
     sized.has_searched_caches = caches_ > 0;
     if (cluster.routers.is_on()) {
       sized.routers = cluster.routers.count.value_or(round_up_to_whole_shards(
-          std::fmax(highest(kRouterCores), 0) / (1 - p_.headroom) / cluster.routers.cores, zones_));
+          std::fmax(highest(kRouterCores), router_load) / (1 - p_.headroom) / cluster.routers.cores,
+          zones_));
     }
     double node_cores = 0;
     for (std::uint32_t n = 0; n < sized.nodes; ++n)

@@ -41,7 +41,7 @@ struct EstimatedSize {
 };
 
 /// Visits each test once, and grows the cluster until the test has headroom. It needs no search for
-/// the bare minimum, and does not repeat earlier tests at the final size. `on_growth` gets each new
+/// the bare minimum, and repeats only joins and leaves at the final size. `on_growth` gets each new
 /// size, with the challenge that needs it.
 EstimatedSize estimate_size_with_headroom(
     const SizingProblem& problem,
