@@ -4,7 +4,7 @@
 Method: each seed draws a design, a load and the cores for one of the six problems.
 docs/sizing.md has the figures.
 
-    tests/bench/quick_sizes.py BINARY --seeds $(seq 12)
+    tests/bench/quick_sizes.py BINARY --seeds $(seq 6)
 """
 import argparse
 import json

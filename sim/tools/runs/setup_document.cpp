@@ -237,11 +237,11 @@ class ConfigFormatter {
                                  : nullptr)
         terms.push_back(fmt::format("challenge.{}={}", name, time->text));
     }
+    terms.push_back("challenge.window=" + text_of(scenario_->challenge.window));
     if (const NodeConfig& node = scenario_->cluster.node; node.storage.reads_from_disk()) {
       terms.push_back("disk.read=" + text_of(node.storage.read.mean()));
       terms.push_back(fmt::format("disk.places={}", node.storage.places));
     }
-    terms.push_back("challenge.window=" + text_of(scenario_->challenge.window));
     std::erase_if(terms, [&](const std::string& term) {
       const std::string setting =
           to_json_pointer(full_setting_name(term.substr(0, term.find('=')), ""));
