@@ -42,10 +42,10 @@ export function sizingTables(section) {
   const minimum = counts.includes('minimum') ? '; minimum: without headroom or even zones' : '';
   return [
     {
-      caption: designs[0].estimate ? 'Machines (estimates)' : 'Machines',
+      caption: 'Machines',
       columns: [{ title: 'design' }, ...counts.map((name) => ({ title: name.replace('_nodes', ''), number: true })), { title: 'limited by', long: true }],
       rows: designs.map((d) => [nameOf(d), ...counts.map((name) => countText(d[name])), limitText(d)]),
-      note: `Nodes: with headroom, in even zones${normal}${minimum}.`,
+      note: `Nodes: ${designs[0].estimate ? 'estimated, ' : ''}with headroom, in even zones${normal}${minimum}.`,
     },
   ];
 }

@@ -38,9 +38,9 @@ test('the record has the recommended cluster beside its minimum', () => {
 });
 
 test('an estimate is called one, and has no minimum', () => {
-  figuresAfter('quick', (sized) => ({ ...sized, estimate: true }));
+  shardsim('capacity', resolve('../../tests/tools/report/challenges.json'), '--fewest-nodes', '--quick', '--challenge', 'normal', '--out', 'quick.json');
   shardsim('report', 'quick.json', '--format', 'markdown');
-  assert.match(read('report.md'), /Machines \(estimates\)/);
+  assert.match(read('report.md'), /Nodes: estimated/);
   assert.doesNotMatch(read('report.md'), /\| minimum/);
 });
 
