@@ -15,7 +15,8 @@ namespace shardsim {
 std::vector<Problem> late_load_change_warnings(const Scenario& scenario,
                                                const std::vector<ResolvedValue>& values);
 
-/// For a search without challenges, whose trials may end before a flash crowd or a ramp does.
+/// Warns of each flash crowd or ramp that a search may miss, because its trials are shorter than
+/// the configured run. Empty for a config with challenges.
 std::vector<Problem> warnings_of_changes_that_trials_miss(const ConfigFile& config);
 
 }  // namespace shardsim

@@ -45,7 +45,7 @@ bool fails_at_any_load(const MetricValues& run) {
          (failure == DesignCheck::data_loss && run[kChallengePeak] < kOverloadedPeak);
 }
 
-/// The highest ratio of a move's time to its bound; 0 without one.
+/// The highest ratio of the duration of a join, leave or rebuild to its SLO; 0 without such an SLO.
 double move_time_usage_in(const LoadOutcome& outcome) {
   double usage = 0;
   if (outcome.metrics == nullptr) return usage;
@@ -279,7 +279,8 @@ bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
     });
   }
   if (failed.load >= first_load_ && fails_at_any_load(metrics)) return true;
-  // More nodes shorten a move even if they are idle, unless one large key decides its time.
+  // More nodes speed up a rebalance or rebuild even at low CPU utilization, so continue while its
+  // duration still falls.
   const double usage = move_time_usage_in(failed);
   const bool may_move_faster = usage > 1 && std::ranges::none_of(outcomes_, [&](const auto& entry) {
                                  const LoadOutcome& smaller = entry.second;

@@ -24,7 +24,8 @@ struct SizeTrial {
   std::string limit{};   ///< see SizedCluster
   bool is_of_caches{};
 
-  /// A saturated resource does not show how far the demand exceeds it, whereas a full disk does.
+  /// Whether utilization is capped at 100%, and so cannot predict the size needed. Disk space usage
+  /// has no such cap.
   bool hides_demand() const {
     constexpr double kSaturated = 0.99;
     return !has_headroom && outcome.utilization >= kSaturated &&
@@ -115,7 +116,7 @@ class ClusterSizer {
         return {.sized = sized, .failed = limit_.outcome};
       }
       const LoadOutcome& passed = trial(test, sized.nodes, caches_).outcome;
-      // Few nodes move other shares of the data, so joins and leaves come again at the end.
+      // The share of data moved depends on the cluster size, so retest joins and leaves at the end.
       if (i < tests_.size() && (*passed.metrics)[kChallengeMoved] > 0) queue.push_back(test);
       if (sized.nodes == before && i > 0) continue;
       result.passed = passed;

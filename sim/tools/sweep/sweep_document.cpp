@@ -243,7 +243,7 @@ std::vector<std::string> legend_of_recommended(const Ranking& ranking,
   return legend;
 }
 
-/// Leaves out the swept strengths, which the table has.
+/// The "Strengths:" line of a sweep. It omits swept strengths, since they label the table's rows.
 std::string strengths_line_of_sweep(const Ranking& ranking) {
   const auto line_of = [](Scorecard card) {
     for (ScorecardCell& cell : card.designs[card.chosen].cells) {
