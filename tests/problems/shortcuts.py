@@ -123,6 +123,13 @@ class Shortcuts(CommandTest):
                         "--challenge=normal", rate="40k", cores=8, rising={"at": "200ms", "over": "0s"})
         self.assertFalse(any(trial["screened"] for trial in json.loads(text)["strategies"][0]["trials"]))
 
+    def test_sizing_gives_up_early_if_scatter_gathers_saturate_every_node(self):
+        # 6,000 lists/s at 500 us need three cores of every node, at any size.
+        for options in (["--quick"], []):
+            text = self.say("capacity", "video", "--json", "--fewest-nodes", "--design=by video",
+                            "--challenge=popular tag", *options, status=3)
+            self.assertLessEqual(max(trial["nodes"] for trial in json.loads(text)["strategies"][0]["trials"]), 240)
+
     def test_quick_capacity_needs_a_load_to_size_for(self):
         self.assertIn("--fewest-nodes", self.say("capacity", PROBLEM, "--quick", status=2))
 

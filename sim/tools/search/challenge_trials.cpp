@@ -58,6 +58,11 @@ double move_time_usage_in(const LoadOutcome& outcome) {
   return usage;
 }
 
+/// The share of the cluster's CPU that the seeks of scatter-gathers need; NaN if it is unknown.
+double scatter_demand_in(const LoadOutcome& outcome) {
+  return outcome.metrics == nullptr ? NAN : (*outcome.metrics)[kScatterUtilization];
+}
+
 double space_usage_in(const ChallengeOutcome& cell) {
   double usage = std::fmax(cell.space_utilization, 0);
   for (const MeasuredBound& bound : cell.bounds) {
@@ -279,15 +284,19 @@ bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
     });
   }
   if (failed.load >= first_load_ && fails_at_any_load(metrics)) return true;
-  // More nodes speed up a rebalance or rebuild even at low CPU utilization, so continue while its
-  // duration still falls.
-  const double usage = move_time_usage_in(failed);
-  const bool may_move_faster = usage > 1 && std::ranges::none_of(outcomes_, [&](const auto& entry) {
-                                 const LoadOutcome& smaller = entry.second;
-                                 return smaller.challenge == failed.challenge &&
-                                        failed.load > 1.5 * smaller.load && !smaller.invalid &&
-                                        usage >= 0.9 * move_time_usage_in(smaller);
-                               });
+  const auto has_stopped_falling = [&](double (*usage_in)(const LoadOutcome&)) {
+    return std::ranges::any_of(outcomes_, [&](const auto& entry) {
+      const LoadOutcome& smaller = entry.second;
+      return smaller.challenge == failed.challenge && failed.load > 1.5 * smaller.load &&
+             !smaller.invalid && usage_in(failed) >= 0.9 * usage_in(smaller);
+    });
+  };
+  if (failed.load >= 2 * first_load_ && scatter_demand_in(failed) > 1 &&
+      has_stopped_falling(scatter_demand_in))
+    return true;
+  // More nodes speed up a rebalance or rebuild even at low CPU utilization.
+  const bool may_move_faster =
+      move_time_usage_in(failed) > 1 && !has_stopped_falling(move_time_usage_in);
   return !may_move_faster && failed.load >= 2 * first_load_ &&
          metrics[kMeanUtilization] < kIdleUtilization;
 }
