@@ -29,6 +29,16 @@ class FirstAttempts(CommandTest):
             given = re.search("Given: (.*) Assumed:", text)[1]
             self.assertEqual((given.count("=16"), given.count("orders.lines=2")), (1, 1), given)
 
+    def test_mix_that_rests_on_inherited_rates_is_assumed(self):
+        def header(**settings):
+            text = self.words("run", "orders", "--design=by customer", "--challenge=normal", **settings, **SHORT)
+            return re.search("Given: (.*) Assumed: (.*?) by customer", text).groups()
+        given, assumed = header(**{"rates.get": "3k"})
+        self.assertIn("rates.get=3k", given)
+        self.assertEqual(("% list" in given, "% list" in assumed), (False, True))
+        given, assumed = header(rates={"get": "3k", "list": "1k"})
+        self.assertEqual(("75% get + 25% list" in given, "% list" in assumed), (True, False))
+
     def test_change_of_the_load_after_the_end_of_a_challenge_gets_a_warning(self):
         def warns(**settings):
             return "a challenge ends before" in self.words("check", "video", "--design=by creator", "--json",

@@ -119,6 +119,10 @@ StatedValues stated_values_of(const ConfigFile& config,
   for (const char* form : {kMixTarget, kOperationRatesSetting}) {
     const JsonValue* mix = value_at(settings, form);
     if (mix == nullptr) continue;
+    // The shares then rest on assumed rates, and each given rate is listed by its name.
+    if (std::string_view{form} == kOperationRatesSetting &&
+        std::ranges::any_of(mix->members, [](const auto& m) { return m.second.is_assumed; }))
+      continue;
     values.has_given_mix |= !deciding_part_of(*mix).is_assumed;
     values.has_mix_from_option |= is_from_option(deciding_part_of(*mix));
   }
