@@ -39,6 +39,14 @@ class FirstAttempts(CommandTest):
         given, assumed = header(rates={"get": "3k", "list": "1k"})
         self.assertEqual(("75% get + 25% list" in given, "% list" in assumed), (True, False))
 
+    def test_verdict_of_the_lab_covers_each_change(self):
+        text = self.words("partition", "--strategies=modulo,jump", "--keys=100k", "--zipf=0", "--remove=2")
+        shares = re.search(r"From 10 to 11 nodes, jump moves (.*)% of the data, and modulo (.*)%; "
+                           r"from 10 to 8 nodes, jump moves (.*)%, and modulo (.*)%\.$", text).groups()
+        # Modulo keeps a key if its hash has equal remainders: 10 of 110 values, and 8 of 40.
+        for share, expected in zip(shares, (1 / 11, 10 / 11, 2 / 10, 32 / 40)):
+            self.assert_within(float(share) / 100, expected, 0.05)
+
     def test_change_of_the_load_after_the_end_of_a_challenge_gets_a_warning(self):
         def warns(**settings):
             return "a challenge ends before" in self.words("check", "video", "--design=by creator", "--json",

@@ -691,16 +691,17 @@ std::string placement_verdict(const Result& result) {
     return fmt::format("On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
                        clause("/load/max_over_mean", kHasImbalance, &format_as_multiple));
   }
-  // The change in which the strategies differ most, and of similar ones the first.
-  const auto moved = [](const auto& change) {
-    return "/" + change.metric + "/keys_moved_fraction";
-  };
-  const auto& change = *std::ranges::max_element(p.changes, {}, [&](const auto& c) {
-    const auto [best, worst] = best_and_worst(moved(c));
-    return std::round(std::log2(worst.first / best.first));
-  });
-  return fmt::format("{} {}, {}.", change.metric == "reweight" ? "With" : "From", change.title,
-                     clause(moved(change), "{} moves {} of the data", &format_percent));
+  std::string verdict;
+  for (const auto& change : p.changes) {
+    const bool is_reweight = change.metric == "reweight";
+    const std::string moved = "/" + change.metric + "/keys_moved_fraction";
+    verdict += verdict.empty()
+                   ? fmt::format("{} {}, {}", is_reweight ? "With" : "From", change.title,
+                                 clause(moved, "{} moves {} of the data", &format_percent))
+                   : fmt::format("; {} {}, {}", is_reweight ? "with" : "from", change.title,
+                                 clause(moved, "{} moves {}", &format_percent));
+  }
+  return verdict + ".";
 }
 
 std::string study_json(const Result& result) {
