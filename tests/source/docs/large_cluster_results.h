@@ -3,7 +3,6 @@
 // The stored results of the design problems on 2,000 nodes; see results/2000_nodes/make.
 #include <fmt/format.h>
 
-#include <cmath>
 #include <nlohmann/json.hpp>
 #include <string>
 
@@ -33,17 +32,6 @@ class LargeClusterResult {
   }
   double rate() const {
     return parse_rate(JsonValue::of_string(rate_text())).value.value_or(Rate{0}).per_second;
-  }
-
-  double normal_mean_cpu() const {
-    const nlohmann::json& metrics = section_.at("points").at(0).at("metrics");
-    const auto value = [&](const char* metric) {
-      return metrics.at(metric).at("value").get<double>();
-    };
-    if (metrics.contains("/metrics/hotspot/node/mean")) return value("/metrics/hotspot/node/mean");
-    if (design().at("cells").at(0).at("resource") != "cpu") return std::nan("");
-    return value("/metrics/challenge/peak_utilization") /
-           value("/metrics/hotspot/node/max_over_mean");
   }
 
   /// For a result with one failed cell.

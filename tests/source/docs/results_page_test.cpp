@@ -109,36 +109,46 @@ std::string lab_section(const ReferenceSections& sections) {
   return text;
 }
 
-/// The strengths of the workload challenges, with those in ops/s scaled to another load.
-std::string strengths_at_rate(const nlohmann::json& card, double rate) {
+/// Under normal load.
+double mean_cpu_of(const nlohmann::json& card, const std::string& design_name) {
+  for (const nlohmann::json& design : card.at("designs")) {
+    for (const nlohmann::json& m : design.at("measurements")) {
+      if (design.at("name") == design_name && m.at("label") == "mean CPU") return m.at("value");
+    }
+  }
+  ADD_FAILURE() << design_name << " has no mean CPU";
+  return std::nan("");
+}
+
+/// The strengths of the workload challenges; a share of the load is given in ops/s.
+std::string absolute_strengths(const LargeClusterResult& result) {
   std::vector<std::string> parts;
-  for (const auto& [challenge, strength] : card.at("strengths").items()) {
+  for (const auto& [challenge, strength] : result.card().at("strengths").items()) {
     const std::string set = strength.at("set");
     if (set.starts_with("join=") || set.starts_with("leave=")) continue;
     const bool is_of_rate =
         strength.at("text").get<std::string>().find(" ops/s") != std::string::npos;
     parts.push_back(challenge + ": " +
-                    (is_of_rate ? format_rate(rate * strength.at("value").get<double>())
+                    (is_of_rate ? format_rate(result.rate() * strength.at("value").get<double>())
                                 : set.substr(set.find('=') + 1)));
   }
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-std::string large_cluster_table(const ReferenceSections& sections) {
+std::string large_cluster_table() {
   std::string text =
       "\n| system | design | ops/s | mean CPU | strengths | limited by "
       "|\n|---|---|--:|--:|---|---|\n";
   for (const DesignProblem& problem : kDesignProblems) {
     const LargeClusterResult holding{problem.system};
     const LargeClusterResult limit{std::string{problem.system} + "_limit"};
-    text += fmt::format(
-        "| `{}` | {} | {} | {:.0f}% | {} | {}{} |\n", problem.system, holding.design_name(),
-        holding.rate_text(), 100 * holding.normal_mean_cpu(),
-        strengths_at_rate(sections.at(problem.scenario()).at("scorecards").at(0), holding.rate()),
-        limit.limiting_challenge(),
-        limit.design().at("cells").at(0).at("resource") == "caches"
-            ? ", with the default count of cache machines"
-            : "");
+    text += fmt::format("| `{}` | {} | {} | {:.0f}% | {} | {}{} |\n", problem.system,
+                        holding.design_name(), holding.rate_text(),
+                        100 * mean_cpu_of(holding.card(), holding.design_name()),
+                        absolute_strengths(holding), limit.limiting_challenge(),
+                        limit.design().at("cells").at(0).at("resource") == "caches"
+                            ? ", with the default count of cache machines"
+                            : "");
   }
   return text +
          "\nThe nodes have one core, and mean CPU is under normal load. The celebrity has 40M "
@@ -147,13 +157,13 @@ std::string large_cluster_table(const ReferenceSections& sections) {
          "this design does too, so it may be as good.\n";
 }
 
-std::string large_cluster_sections(const ReferenceSections& sections) {
+std::string large_cluster_sections() {
   std::string text = fmt::format(
       "\n## On 2,000 nodes\n\nEach design holds in every challenge of its problem, and fails at "
       "4/3 of that rate. [These commands](2000_nodes/make) made the results, with model {}; see "
       "the [method and limits](../docs/designs.md#on-2000-nodes).\n",
       std::stoi(read_entire_file(kRoot / "results/2000_nodes/model_version")));
-  text += large_cluster_table(sections);
+  text += large_cluster_table();
   for (const DesignProblem& problem : kDesignProblems) {
     const std::string system = problem.system;
     const LargeClusterResult holding{system};
@@ -161,8 +171,10 @@ std::string large_cluster_sections(const ReferenceSections& sections) {
     text += fmt::format(
         "\n### `{}`: {} ops/s, {}\n\n", system, holding.rate_text(),
         format_counted_noun(holding.design().at("cells").at(0).at("seeds").get<double>(), "seed"));
-    for (const nlohmann::json& line : holding.card().at("verdict"))
-      text += fmt::format("- {}.\n", as_markdown_text(line));
+    for (const nlohmann::json& line : holding.card().at("verdict")) {
+      const bool is_in_table = line.get<std::string>().starts_with("Strengths");
+      if (!is_in_table) text += fmt::format("- {}.\n", as_markdown_text(line));
+    }
     text += fmt::format("- Limit: it {}.\n- Best rival: \"{}\" {}.\n- {}.\n",
                         LargeClusterResult{system + "_limit"}.failure(), rival.design_name(),
                         rival.failure(), as_markdown_text(holding.card().at("price")));
@@ -256,7 +268,7 @@ std::string results_page(const ReferenceSections& sections) {
          "results](#published-results), generated from "
          "stored results. [Design problems](../docs/designs.md) explains the "
          "decisions, and [another page](scenarios.md) answers all built-in scenarios.\n" +
-         scorecard_sections(sections) + lab_section(sections) + large_cluster_sections(sections) +
+         scorecard_sections(sections) + lab_section(sections) + large_cluster_sections() +
          scaling_sections(sections) + published_section();
 }
 
@@ -306,21 +318,13 @@ std::string breaking_points_table(const ReferenceSections& sections) {
     std::vector<std::string> strengths;
     for (const nlohmann::json& strength : point.at("strengths"))
       strengths.push_back(strength.at("set"));
-    const auto mean_cpu_of = [&](const nlohmann::json& name) {
-      for (const nlohmann::json& design : card.at("designs")) {
-        for (const nlohmann::json& m : design.at("measurements")) {
-          if (design.at("name") == name && m.at("label") == "mean CPU")
-            return m.at("value").get<double>();
-        }
-      }
-      return std::nan("");
-    };
     const std::string price = main_price(card.at("price"), point.at("design"));
-    text += fmt::format("| `{}`, {} | {} | `{}` | {} | {:.1f}x the CPU{} |\n", problem.system,
-                        load.substr(0, load.find(' ')), as_markdown_text(point.at("design")),
-                        fmt::join(strengths, "`, `"), as_markdown_text(card.at("recommended")),
-                        mean_cpu_of(card.at("recommended")) / mean_cpu_of(point.at("design")),
-                        price.empty() ? "" : "; " + price);
+    text += fmt::format(
+        "| `{}`, {} | {} | `{}` | {} | {:.1f}x the CPU{} |\n", problem.system,
+        load.substr(0, load.find(' ')), as_markdown_text(point.at("design")),
+        fmt::join(strengths, "`, `"), as_markdown_text(card.at("recommended")),
+        mean_cpu_of(card, card.at("recommended")) / mean_cpu_of(card, point.at("design")),
+        price.empty() ? "" : "; " + price);
   }
   return text;
 }
