@@ -39,6 +39,12 @@ class FirstAttempts(CommandTest):
         given, assumed = header(rates={"get": "3k", "list": "1k"})
         self.assertEqual(("75% get + 25% list" in given, "% list" in assumed), (True, False))
 
+    def test_mix_is_given_where_no_rate_is_listed_by_name(self):
+        plain = {key: TINY[key] for key in ("system", "cluster", "store", "workload")} | {"duration": "3s"}
+        self.assertIn("Given: 75% get + 25% put", self.words("run", plain, **{"rates.put": 200}))
+        text = self.words("run", PROBLEM, "--design=plain", "--challenge=hot key", **{"rates.put": 200}, rate=400)
+        self.assertRegex(text, r"Given: .*75% get \+ 25% put.* Assumed:")
+
     def test_verdict_of_the_lab_covers_each_change(self):
         text = self.words("partition", "--strategies=modulo,jump", "--keys=100k", "--zipf=0", "--remove=2")
         shares = re.search(r"From 10 to 11 nodes, jump moves (.*)% of the data, and modulo (.*)%; "

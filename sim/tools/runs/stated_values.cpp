@@ -116,11 +116,13 @@ StatedValues stated_values_of(const ConfigFile& config,
   values.has_given_mix = names_workload_preset(settings) &&
                          value_at(settings, kMixTarget) == nullptr &&
                          value_at(settings, kOperationRatesSetting) == nullptr;
+  const bool lists_each_rate = !config.challenges.empty() &&
+                               value_at(settings, kRateTarget) == nullptr && !is_swept(kRateTarget);
   for (const char* form : {kMixTarget, kOperationRatesSetting}) {
     const JsonValue* mix = value_at(settings, form);
     if (mix == nullptr) continue;
-    // The shares then rest on assumed rates, and each given rate is listed by its name.
-    if (std::string_view{form} == kOperationRatesSetting &&
+    // A mix with inherited rates counts as assumed, unless only the mix shows the user's rates.
+    if (lists_each_rate && std::string_view{form} == kOperationRatesSetting &&
         std::ranges::any_of(mix->members, [](const auto& m) { return m.second.is_assumed; }))
       continue;
     values.has_given_mix |= !deciding_part_of(*mix).is_assumed;
