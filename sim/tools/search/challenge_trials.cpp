@@ -58,7 +58,8 @@ double move_time_usage_in(const LoadOutcome& outcome) {
   return usage;
 }
 
-/// The share of the cluster's CPU that the seeks of scatter-gathers need; NaN if it is unknown.
+/// The CPU time that scatter-gather queries need for their seeks, as a fraction of the cluster's
+/// capacity. It exceeds 1 under overload, and is NaN if unknown.
 double scatter_demand_in(const LoadOutcome& outcome) {
   return outcome.metrics == nullptr ? NAN : (*outcome.metrics)[kScatterUtilization];
 }

@@ -120,7 +120,7 @@ double mean_cpu_of(const nlohmann::json& card, const std::string& design_name) {
   return std::nan("");
 }
 
-/// The strengths of the workload challenges; a share of the load is given in ops/s.
+/// Lists each workload challenge with its strength, and converts shares of the load to ops/s.
 std::string absolute_strengths(const LargeClusterResult& result) {
   std::vector<std::string> parts;
   for (const auto& [challenge, strength] : result.card().at("strengths").items()) {
