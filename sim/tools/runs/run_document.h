@@ -50,7 +50,7 @@ Document verdicts_document(std::span<const Verdict> verdicts);
 /// Notes on a trace whose times are rounded or that has unreadable rows.
 Document trace_quality_notes(double timestamp_resolution_s, double unreadable_rows);
 
-// Lab studies (study_document.cpp).
+// Lab studies (study_document.cpp, placement_setup.cpp and placement_summary.cpp).
 
 /// Whether the result comes from a lab study rather than a simulated system.
 bool is_study_result(const Result& result);

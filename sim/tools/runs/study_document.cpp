@@ -3,20 +3,17 @@
 
 #include <algorithm>
 #include <cmath>
-#include <functional>
-#include <map>
 #include <nlohmann/json.hpp>
-#include <numeric>
 #include <span>
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
-#include "sim/records/file_read.h"
 #include "sim/scenario/study_tables.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/placement_setup.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/stats/statistics.h"
 #include "sim/tools/values/metric_values.h"
@@ -26,111 +23,6 @@ namespace shardsim {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-/// The strategy's name, and each setting that it or a namesake changes from the default. `all` has
-/// the metrics of all strategies.
-std::string placement_label(const Json& settings, const Json& all) {
-  std::string label = settings.value("strategy", "");
-  for (const auto& item : settings.items()) {
-    const auto changes = [&](const Json& other) {
-      return other.at("strategy") == settings.at("strategy") &&
-             (" " + other.value("settings", "")).find(" " + item.key() + "=") != std::string::npos;
-    };
-    if (std::none_of(all.begin(), all.end(), changes)) continue;
-    const Json& value = item.value();
-    if (item.key() == "virtual_nodes") {
-      label += ", " + format_counted_noun(value.get<double>(), "vnode");
-    } else if (item.key() == "server_names") {
-      label += ", " + format_counted_noun(static_cast<double>(value.size()), "name");
-    } else {
-      label += fmt::format(", {}={}", item.key(),
-                           value.is_string() ? value.get<std::string>() : value.dump());
-    }
-  }
-  return label;
-}
-
-/// A result of the study `placements`, with what its tables and summary derive from the metrics.
-struct PlacementResults {
-  struct Strategy {
-    std::string path;   ///< the JSON pointer of its metrics: "/metrics/strategies/0"
-    std::string label;  ///< the display name: "ring, 16 vnodes"
-  };
-  /// A membership or weight change.
-  struct Change {
-    std::string metric;  ///< the metric group: "add", "remove" or "reweight"
-    std::string action;  ///< the summary label: "Add 1 node"
-    std::string title;   ///< the table title: "10 to 11 nodes"
-    bool of_one_node{};  ///< one node joins or leaves, so ideally 1/n of the data moves
-  };
-
-  explicit PlacementResults(const Result& result);
-
-  /// The most loaded node's load after salting if all requests are reads, relative to the mean load
-  /// without salting. Loads are per unit of node weight. Above 1,000 nodes the metrics lack the
-  /// per-node shares, so this is a lower bound; see has_exact_salted_read_load().
-  double max_load_of_salted_reads(const Strategy& strategy) const;
-  bool has_exact_salted_read_load() const {
-    return !metrics.json("/metrics/strategies/0/salted_load/hot_shares").empty();
-  }
-  bool has_salted_keys() const { return metrics["/metrics/salted_keys"] > 0; }
-
-  MetricValues metrics;
-  Json settings;                     ///< the section `lab` of the resolved config
-  std::vector<Strategy> strategies;  ///< the compared strategies; empty for other studies
-  std::vector<Change> changes;       ///< the cluster changes that the config requests
-};
-
-PlacementResults::PlacementResults(const Result& result) : metrics(result.metrics) {
-  if (metrics.json("/metrics/strategies/0/add").is_null()) return;
-  settings = Json::parse(result.config).at("lab");
-  const Json& all = metrics.json("/metrics/strategies");
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    strategies.push_back({fmt::format("/metrics/strategies/{}", i),
-                          placement_label(settings.at("strategies").at(i), all)});
-  }
-  const double before = metrics["/metrics/nodes"];
-  for (const std::string change : {"add", "remove"}) {
-    const double after = metrics[strategies[0].path + "/" + change + "/nodes"];
-    if (after == before) continue;
-    changes.push_back({change,
-                       (after > before ? "Add " : "Remove ") +
-                           format_counted_noun(std::abs(after - before), "node"),
-                       fmt::format("{:.0f} to {}", before, format_counted_noun(after, "node")),
-                       std::abs(after - before) == 1});
-  }
-  if (!settings.value("reweight", Json{}).empty()) {
-    changes.push_back({"reweight", "Reweight", "new weights"});
-  }
-}
-
-double PlacementResults::max_load_of_salted_reads(const Strategy& strategy) const {
-  const std::string writes = strategy.path + "/salted_load";
-  // The mean read load is reads_per_read, and no node gets fewer reads than it would get writes.
-  if (!has_exact_salted_read_load()) {
-    return std::max(metrics["/metrics/reads_per_read"], metrics[writes + "/max_over_mean"]);
-  }
-  const auto shares = metrics.json(writes + "/shares").get<std::vector<double>>();
-  const auto salted_shares = metrics.json(writes + "/hot_shares").get<std::vector<double>>();
-  std::vector<double> weights;
-  for (const Json& group : settings.at("weights")) {
-    weights.insert(weights.end(), group.value("count", std::size_t{1}), group.value("weight", 1.0));
-  }
-  weights.resize(shares.size(), 1);
-  // A salt gets 1/salts of its key's writes but all of its reads. Other keys count once.
-  const double salts = settings.at("salt").get<double>();
-  double max_load = 0;
-  for (std::size_t n = 0; n < shares.size(); ++n) {
-    max_load = std::max(max_load, (shares[n] + (salts - 1) * salted_shares[n]) / weights[n]);
-  }
-  return max_load * std::accumulate(weights.begin(), weights.end(), 0.0);
-}
-
-using NumberFormat = std::string (*)(double);
-
-std::string format_as_multiple(double ratio) {
-  return readable_ratio(ratio) + (std::isfinite(ratio) ? "x" : "");
-}
 
 /// A lab study's CSV tables are written by --csv; `--format csv` has none.
 void add_study_table(Document& doc, DataTable table, Verbosity level = Verbosity::normal) {
@@ -349,152 +241,6 @@ Document array_metrics_as_tables(const Result& result) {
   return doc;
 }
 
-/// A value of each strategy, in ascending order: "9.09% (jump), 90.9% (modulo)". More than three
-/// strategies give a range, and there are no labels if all values read the same.
-template <class ValueOf>
-std::string format_value_per_placement_strategy(const PlacementResults& results,
-                                                NumberFormat format, const ValueOf& value_of) {
-  std::vector<PlacementResults::Strategy> sorted = results.strategies;
-  std::ranges::stable_sort(sorted, {}, value_of);
-  std::string lowest = format(value_of(sorted.front()));
-  if (lowest == format(value_of(sorted.back()))) return lowest;
-  std::vector<std::string> items;
-  for (const auto& s : sorted) items.push_back(format(value_of(s)) + " (" + s.label + ")");
-  return items.size() > 3 ? items.front() + " to " + items.back() : join_with_commas(items);
-}
-
-/// Names the baseline that accounts for the imbalance of even the worst strategy, if one does: for
-/// at least nine tenths of its excess over 1.
-std::string describe_imbalance_cause(double worst, double lower_bound, double random_hash) {
-  constexpr double kBalanced = 1.05;
-  const auto explains = [&](double baseline) { return baseline - 1 >= 0.9 * (worst - 1); };
-  if (worst < kBalanced) return {};
-  if (explains(lower_bound)) {
-    return "the lower bound explains the imbalance, so more vnodes or another strategy cannot help";
-  }
-  return explains(random_hash) ? "a random hash is as uneven, so more vnodes cannot help" : "";
-}
-
-/// The hash functions of a key file's keys: "xxh64", or "xxh64 (modulo, ring), none (range)".
-std::string describe_key_hashes(const PlacementResults& results) {
-  if (results.settings.value("key_file", "").empty()) return {};
-  std::vector<std::string> hashes;
-  std::map<std::string, std::vector<std::string>> users;
-  for (const auto& s : results.strategies) {
-    const std::string hash = results.metrics.text(s.path + "/hash");
-    append_unique(hashes, hash);
-    append_unique(users[hash], results.metrics.text(s.path + "/strategy"));
-  }
-  const bool only_default = hashes == std::vector<std::string>{"xxh64"};
-  if (only_default) return "xxh64, which may not be your system's; --hash sets another";
-  if (hashes.size() == 1) return hashes[0];
-  for (std::string& hash : hashes) hash += " (" + join_with_commas(users[hash]) + ")";
-  return join_with_commas(hashes);
-}
-
-/// Empty if every key was placed.
-std::string describe_key_sample(const PlacementResults& results) {
-  const auto value = [&](const char* name) {
-    return results.metrics.value_or(std::string{"/metrics/key_sample/"} + name, 0);
-  };
-  if (value("sampled") == 0) return {};
-  std::string text = fmt::format(
-      "the {} hottest keys are exact and {} stand for the rest (--exact-keys); at 95% confidence, "
-      "a node's load is ± {} of the mean, its keys ± {}",
-      readable_count(value("exact")), readable_count(value("sampled")),
-      format_percent(value("load_error")), format_percent(value("keys_error")));
-  if (results.changes.empty()) return text;
-  const double ideal = results.metrics[results.strategies[0].path + "/" +
-                                       results.changes[0].metric + "/least_fraction"];
-  if (!(ideal > 0)) return text;
-  return fmt::format("{}, and {} of the data moved ± {}", text, format_percent(ideal),
-                     format_percent(1.96 * std::sqrt(ideal * (1 - ideal) / value("sampled"))));
-}
-
-/// Vnodes are there to balance the keys, so that is what such strategies are compared by.
-bool differ_only_in_vnodes(Json strategies) {
-  for (Json& strategy : strategies) strategy.erase("virtual_nodes");
-  return strategies.size() > 1 &&
-         std::equal(strategies.begin() + 1, strategies.end(), strategies.begin());
-}
-
-/// "2 of 4 (modulo)"; empty if every strategy uses all nodes.
-std::string describe_empty_nodes(const PlacementResults& results) {
-  std::map<double, std::vector<std::string>, std::greater<>> labels_by_count;
-  for (const auto& s : results.strategies) {
-    if (const double empty = results.metrics[s.path + "/empty_nodes"]; empty > 0)
-      labels_by_count[empty].push_back(s.label);
-  }
-  std::vector<std::string> items;
-  for (const auto& [empty, labels] : labels_by_count) {
-    items.push_back(fmt::format("{:.0f} of {:.0f}", empty, results.metrics["/metrics/nodes"]));
-    if (labels.size() < results.strategies.size())
-      items.back() += fmt::format(" ({})", fmt::join(labels, "; "));
-  }
-  return join_with_commas(items);
-}
-
-struct PlacementStudySetup {
-  std::vector<std::string> studied;
-  std::vector<std::string> assumed;
-
-  Document header(const std::string& name) const {
-    return Document{}
-        .title(fmt::format("{}: {}", name, fmt::join(studied, ", ")))
-        .text(assumed.empty() ? "" : "Assumed: " + join_with_commas(assumed));
-  }
-};
-
-PlacementStudySetup setup_of_placement_study(const Point& point, const PlacementResults& p) {
-  const JsonValue& given = *point.config.find("lab");
-  std::vector<std::string> studied;
-  std::vector<std::string> assumed;
-  const auto assume = [&](const char* setting, const std::string& text) {
-    if (given.find(setting) == nullptr) assumed.push_back(text);
-  };
-  const double key_count = p.metrics["/metrics/keys"];
-  const std::string keys = readable_count(key_count) + (key_count == 1 ? " key" : " keys");
-  if (const std::string file = p.settings.value("key_file", ""); !file.empty()) {
-    studied.push_back(keys + " from " + (file == "-" ? "standard input" : file));
-  } else if (const Json largest = p.settings.value("largest", Json{}); !largest.is_null()) {
-    studied.push_back(keys);
-    studied.push_back(fmt::format("{} on the {} largest",
-                                  format_percent(largest.value("share", 0.0)),
-                                  largest.value("count", std::uint64_t{1})));
-    assumed.emplace_back("equal keys within both groups");
-  } else {
-    studied.push_back(keys);
-    studied.push_back(fmt::format("Zipf {}", p.settings.value("zipf", 0.0)));
-  }
-  studied.push_back(format_counted_noun(p.metrics["/metrics/nodes"], "node"));
-  studied.push_back(fmt::format("RF {}", p.settings.value("replicas", 1)));
-  if (p.has_salted_keys()) {
-    studied.push_back(format_counted_noun(p.metrics["/metrics/salted_keys"], "key") + " with " +
-                      format_counted_noun(p.settings.value("salt", 1.0), "salt"));
-    assume("salted_keys", "salts for keys above a fifth of a node's mean load");
-  }
-  for (std::size_t i = 0; i < p.strategies.size(); ++i) {
-    const Json& settings = p.settings.at("strategies").at(i);
-    const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
-    if (settings.value("strategy", "") == "ketama" && !p.settings.value("key_file", "").empty()) {
-      const std::size_t named = settings.value("server_names", Json{}).size();
-      if (static_cast<double>(named) < p.metrics[p.strategies[i].path + "/add/nodes"])
-        append_unique(assumed,
-                      fmt::format("ketama names from server{} on (--server-names)", named + 1));
-    }
-    if (!settings.contains("virtual_nodes") || changed.find("virtual_nodes=") != changed.npos ||
-        settings.value("tokens", "") == "equal_partitions") {
-      continue;
-    }
-    assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
-                                  settings.value("strategy", "")));
-  }
-  if (p.settings.value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
-    assume("remove_order", "the last nodes leave");
-  }
-  return {std::move(studied), std::move(assumed)};
-}
-
 /// The columns of a sweep's table, with the values of one strategy in one run.
 std::vector<std::pair<StrategyColumn, double>> swept_placement_values(const PlacementResults& p,
                                                                       std::size_t strategy,
@@ -541,11 +287,6 @@ void add_swept_placement_rows(DataTable& table, const std::vector<TableCell>& po
 bool is_study_result(const Result& result) {
   const Json& metrics = result.metrics.json();
   return metrics.is_object() && !metrics.contains("ops");
-}
-
-Document placement_study_header(const ConfigFile& config, const Result& result) {
-  return setup_of_placement_study(config.points.front(), PlacementResults{result})
-      .header(config.name);
 }
 
 Document placement_sweep_document(const ConfigFile& config, const std::vector<Result>& results) {
@@ -606,102 +347,6 @@ Document study_document(const Result& result) {
             Verbosity::verbose);
   add_hottest_keys(doc, p);
   return doc;
-}
-
-Document study_summary(const Result& result, Verbosity level) {
-  const PlacementResults p{result};
-  Document doc;
-  if (p.strategies.empty()) return doc;
-  const auto line = [&](const std::string& label, const std::string& text) {
-    if (level == Verbosity::quiet || label == "Cause") doc.value(label, text, Verbosity::quiet);
-  };
-  const auto value_at_path = [&p](const std::string& metric) {
-    return [&p, metric](const auto& strategy) { return p.metrics[strategy.path + metric]; };
-  };
-  const auto imbalances = [&](const std::string& group) {
-    return format_value_per_placement_strategy(p, &format_as_multiple,
-                                               value_at_path(group + "/max_over_mean"));
-  };
-  doc.value("Key hash", describe_key_hashes(p), Verbosity::quiet)
-      .value("Sampled", describe_key_sample(p), Verbosity::quiet)
-      .value("Empty nodes", describe_empty_nodes(p), Verbosity::quiet);
-  // Baselines and ideals are the same for all strategies.
-  const auto shared = [&](const std::string& m) { return p.metrics[p.strategies[0].path + m]; };
-  line("Imbalance", fmt::format("{}; random hash {}, lower bound {}", imbalances("/load"),
-                                format_as_multiple(shared("/load/chance")),
-                                format_as_multiple(shared("/load/best"))));
-  const auto imbalance = value_at_path("/load/max_over_mean");
-  line("Cause", describe_imbalance_cause(imbalance(std::ranges::max(p.strategies, {}, imbalance)),
-                                         shared("/load/best"), shared("/load/chance")));
-  if (p.has_salted_keys()) {
-    const auto read_load = [&](const auto& s) { return p.max_load_of_salted_reads(s); };
-    line("Salted writes", "imbalance " + imbalances("/salted_load"));
-    line("Salted reads",
-         fmt::format("read amplification {}; max load over the unsalted mean {}{}",
-                     format_as_multiple(p.metrics["/metrics/reads_per_read"]),
-                     p.has_exact_salted_read_load() ? "" : "at least ",
-                     format_value_per_placement_strategy(p, &format_as_multiple, read_load)));
-  }
-  for (const auto& change : p.changes) {
-    const std::string group = "/" + change.metric;
-    line(change.action,
-         fmt::format("data moved {}; ideal {}",
-                     format_value_per_placement_strategy(
-                         p, &format_percent, value_at_path(group + "/keys_moved_fraction")),
-                     format_percent(shared(group + "/least_fraction"))));
-    line("After " + change.metric, "imbalance " + imbalances(group));
-  }
-  return doc.summary(placement_verdict(result));
-}
-
-std::string placement_verdict(const Result& result) {
-  const PlacementResults p{result};
-  if (p.strategies.empty()) return {};
-  const auto best_and_worst = [&](const std::string& metric) {
-    std::vector<std::pair<double, std::string>> all;
-    for (const auto& s : p.strategies) all.emplace_back(p.metrics[s.path + metric], s.label);
-    return std::ranges::minmax(all);
-  };
-  const auto clause = [&](const std::string& metric, const char* pattern, NumberFormat format) {
-    const auto [best, worst] = best_and_worst(metric);
-    return fmt::format(fmt::runtime(pattern), best.second, format(best.first)) +
-           (best == worst ? "" : fmt::format(", and {} {}", worst.second, format(worst.first)));
-  };
-  constexpr const char* kHasImbalance = "{} has an imbalance of {}";
-  if (p.has_salted_keys()) {
-    return fmt::format("For salted writes, {}; reads need {} the requests.",
-                       clause("/salted_load/max_over_mean", kHasImbalance, &format_as_multiple),
-                       format_as_multiple(p.metrics["/metrics/reads_per_read"]));
-  }
-  if (const Json& listed = p.metrics.json("/metrics/listed_nodes");
-      !listed.empty() && p.changes.empty() && p.strategies.size() == 1) {
-    const Json& top = *std::max_element(
-        listed.begin(), listed.end(),
-        [](const Json& a, const Json& b) { return a.at("load_share") < b.at("load_share"); });
-    return fmt::format("The most loaded master is {}, with {} of the load and {} of the keys.",
-                       top.value("name", ""), format_percent(top.value("load_share", 0.0)),
-                       format_percent(top.value("keys", 0.0) / p.metrics["/metrics/keys"]));
-  }
-  if (differ_only_in_vnodes(p.settings.at("strategies"))) {
-    return fmt::format(
-        "On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
-        clause("/keys/max_over_mean", "{} has a key imbalance of {}", &format_as_multiple));
-  }
-  if (p.changes.empty()) {
-    return fmt::format("On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
-                       clause("/load/max_over_mean", kHasImbalance, &format_as_multiple));
-  }
-  std::string verdict;
-  for (const auto& change : p.changes) {
-    const bool is_reweight = change.metric == "reweight";
-    const std::string moved = "/" + change.metric + "/keys_moved_fraction";
-    verdict += verdict.empty()
-                   ? fmt::format("{} {}, {}", is_reweight ? "With" : "From", change.title,
-                                 clause(moved, "{} moves {} of the data", &format_percent))
-                   : fmt::format("; {} {}, {}", is_reweight ? "with" : "from", change.title,
-                                 clause(moved, "{} moves {}", &format_percent));
-  }
-  return verdict + ".";
 }
 
 std::string study_json(const Result& result) {
