@@ -16,7 +16,8 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/challenge_trials.h"
 #include "sim/tools/search/cluster_size.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/further_searches.h"
+#include "sim/tools/search/search_runner.h"
 #include "sim/tools/search/sizing.h"
 #include "sim/tools/stats/slo.h"
 
@@ -59,25 +60,7 @@ void reject_one_price_for_different_machines(const ClusterConfig& a, const Clust
       "design or with sweep.zip, or remove it to rank by cores");
 }
 
-std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
-  return {{"coordinate", "coordinating a request", s.coordinate.mean()},
-          {"get", "reading a record", s.get.mean()},
-          {"multi_get", "reading each additional record of a message", s.multi_get.mean()},
-          {"put", "writing a record", s.put.mean()},
-          {"multi_put", "writing each additional record of a message", s.multi_put.mean()},
-          {"append", "appending a record to a log", s.append.mean()},
-          {"scan", "the seek of a scan", s.scan.mean()},
-          {"multi_scan", "each additional seek of a message", s.multi_scan.mean()},
-          {"scan_row", "a row of a scan", s.scan_row.mean()},
-          {"read_kib", "reading a KiB", s.read_kib},
-          {"write_kib", "writing a KiB", s.write_kib}};
-}
-
 class CapacitySearch {
-  using Searches = std::vector<LimitSearch>;
-  /// How many seeds the searches for one node down and for other sizes use.
-  static constexpr std::uint32_t kFurtherSeeds = 2;
-
  public:
   CapacitySearch(const ConfigFile& config, const CapacityOptions& options)
       : config_(config),
@@ -112,11 +95,11 @@ class CapacitySearch {
 
   Capacities find_capacity_of_each_design() {
     Capacities all;
-    all.waiting_clients = std::ranges::any_of(designs_, &Design::closed_loop);
+    all.waiting_clients = std::ranges::any_of(designs_, &SearchedDesign::closed_loop);
     for (const Expectation& e : options_.objective) all.objective.push_back(describe_slo_met(e));
     // The first seed's searches of all designs run in parallel, to keep all cores busy.
-    Searches firsts;
-    for (Design& d : designs_) {
+    LimitSearches firsts;
+    for (SearchedDesign& d : designs_) {
       if (!has_challenges_) d.evenness = predict_evenness(d);
       firsts.push_back(make_first_seed_capacity_search(d));
     }
@@ -125,7 +108,7 @@ class CapacitySearch {
     if (has_challenges_) {
       search_in_challenges(firsts, all.points);
     } else {
-      run_capacity_searches(firsts);
+      search_runner_.run(firsts);
       for (std::size_t i = 0; i < designs_.size(); ++i) {
         all.points[i] = find_capacity_across_seeds(designs_[i], firsts[i]);
         finish_design(i, firsts[i], all.points[i], {.chance = false});
@@ -134,44 +117,20 @@ class CapacitySearch {
     assess_capacities(config_, options_, all);
     recommend_sized_designs(config_, all);
     if (options_.answered) options_.answered(all);
-    if (all.best == designs_.size() || !options_.explain || has_challenges_) return all;
-    const Design& best = designs_[all.best];
-    const SustainedLoad& result = all.points[all.best];
-    // An explanatory search (one node down, other cluster sizes, service time sensitivity) starts
-    // only while events are left in the budget.
-    constexpr double kEventBudget = 1e8;
-    const auto cheap = [&] { return runner_.events() < kEventBudget; };
-    const bool all_up = !options_.spare.any() && best.probe.is_stationary();
-    if (cheap() && all_up)
-      all.one_down = find_cluster_size_surviving_node_failure(best, result, firsts[all.best]);
-    // Cluster size and service times hardly matter where routers or a quota set the limit.
-    if (!options_.rate && !throughput_bottleneck(result.metrics).setting.empty()) return all;
-    if (cheap()) {
-      all.sizes = measure_larger_clusters(best, options_.rate ? result.nodes : best.probe.nodes(),
-                                          firsts[all.best]);
-    }
-    if (cheap() && !options_.rate)
-      all.costs = measure_service_time_sensitivity(best, firsts[all.best]);
+    if (all.best < designs_.size() && options_.explain && !has_challenges_)
+      run_further_searches(config_, options_, designs_[all.best], firsts[all.best], search_runner_,
+                           all);
     return all;
   }
 
  private:
-  struct Design {
-    std::size_t point;  ///< index of the design's first replication in the config
-    JsonValue config;
-    LoadProbe probe;
-    std::uint32_t replicas;
-    bool closed_loop;
-    std::vector<double> evenness{};  ///< 1 / predicted load imbalance of each seed
-  };
-
   /// 1 / the predicted imbalance of each seed. Predicting costs as much as the search, so a design
   /// reuses the values of an earlier one whose first predictions are identical.
-  std::vector<double> predict_evenness(const Design& design) const {
+  std::vector<double> predict_evenness(const SearchedDesign& design) const {
     constexpr std::uint32_t kComparedSeeds = 8;
     std::vector<double> first = design.probe.predicted_inverse_imbalance_per_seed(kComparedSeeds);
     if (first.empty()) return first;
-    for (const Design& other : designs_) {
+    for (const SearchedDesign& other : designs_) {
       if (!other.evenness.empty() && std::equal(first.begin(), first.end(), other.evenness.begin()))
         return other.evenness;
     }
@@ -221,7 +180,7 @@ class CapacitySearch {
   }
 
   /// Each design takes one thread, from its first run to its answer.
-  void search_in_challenges(Searches& searches, std::vector<SustainedLoad>& results) {
+  void search_in_challenges(LimitSearches& searches, std::vector<SustainedLoad>& results) {
     std::vector<RunRequest> requests;
     for (std::size_t i = 0; i < designs_.size(); ++i) {
       const auto search = [&, i](const RunOptions& options) {
@@ -243,7 +202,7 @@ class CapacitySearch {
 
   SizingProblem sizing_problem(std::size_t index, std::uint32_t passing_nodes,
                                const RunOptions& options) {
-    const Design& design = designs_[index];
+    const SearchedDesign& design = designs_[index];
     SizingProblem problem{.cluster = config_.scenario(design.point).cluster,
                           .nodes_per_shard = design.probe.nodes_per_shard(),
                           .min_nodes = min_cluster_size(design, options_.spare),
@@ -259,7 +218,7 @@ class CapacitySearch {
     problem.seeds = options_.seeds;
     problem.run = [&, index](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
       if (has_challenges_) return trials_[index].run_for_sizing(test, nodes, caches, options);
-      LimitSearch one = make_capacity_search(design, options_.spare, rate_);
+      LimitSearch one = make_capacity_search(design, options_.objective, options_.spare, rate_);
       one.test.seed = static_cast<std::uint32_t>(test);
       one.next = nodes;
       return try_next_cluster_size(one, options);
@@ -286,54 +245,8 @@ class CapacitySearch {
     if (options_.progress) options_.progress(std::min(++finished_trials_ / expected, kNearlyDone));
   }
 
-  void run_capacity_searches(std::span<LimitSearch> searches) {
-    std::vector<RunRequest> requests;
-    for (LimitSearch& search : searches) {
-      const auto run = [&search, this](const RunOptions& options) {
-        const double before = search.test.events;
-        search.run(options);
-        if (designs_.size() > 1) search.test.errors_at_low_load(options);
-        const RequestDemand& demand = search.found.demand;
-        return RunRecord{
-            .status = RunStatus::ok,
-            .events = search.test.events - before + demand.requests * demand.events_per_request};
-      };
-      requests.push_back({.id = std::to_string(runner_.runs() + requests.size()), .run = run});
-    }
-    for (const RunRecord* record : runner_.run(requests)) {
-      if (!record->error.empty()) throw_error(*record);
-    }
-  }
-
-  /// Repeats the first seed's finished search under the other seeds, as copies of
-  /// `search_template`.
-  Searches repeat_search_with_other_seeds(const LimitSearch& first,
-                                          const LimitSearch& search_template, std::uint32_t seeds) {
-    Searches all{first};
-    for (std::uint32_t seed = 1; !std::isnan(first.limit()) && seed < seeds; ++seed) {
-      LimitSearch& s = all.emplace_back(search_template);
-      s.test.seed = seed;
-      s.similar = first.found;
-      s.next = first.limit();
-      s.step = 1;
-    }
-    run_capacity_searches(std::span{all}.subspan(1));
-    return all;
-  }
-
-  std::uint32_t min_cluster_size(const Design& design, const Spare& spare) const {
-    return round_up_to_whole_shards(
-        std::max({design.replicas, spare.nodes + 1, spare.zone ? 2U : 1U}),
-        design.probe.nodes_per_shard());
-  }
-  LimitSearch make_capacity_search(const Design& design, const Spare& spare, double rate) const {
-    return {.test = {.probe = &design.probe, .slo = options_.objective, .spare = spare},
-            .nodes = rate > 0 ? min_cluster_size(design, spare) : design.probe.nodes(),
-            .rate = rate};
-  }
-
-  LimitSearch make_first_seed_capacity_search(const Design& design) const {
-    LimitSearch like = make_capacity_search(design, options_.spare, rate_);
+  LimitSearch make_first_seed_capacity_search(const SearchedDesign& design) const {
+    LimitSearch like = make_capacity_search(design, options_.objective, options_.spare, rate_);
     if (!options_.rate || has_challenges_) return like;
     // With an even load, this many nodes would be fully utilized.
     const double fewest =
@@ -349,12 +262,12 @@ class CapacitySearch {
 
   /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
   /// seed's finished search.
-  SustainedLoad find_capacity_across_seeds(const Design& design, const LimitSearch& first) {
+  SustainedLoad find_capacity_across_seeds(const SearchedDesign& design, const LimitSearch& first) {
     SustainedLoad c;
     c.values = config_.points[design.point].values;
     c.nodes_per_shard = design.probe.nodes_per_shard();
-    Searches seeds = repeat_search_with_other_seeds(first, make_first_seed_capacity_search(design),
-                                                    options_.seeds);
+    LimitSearches seeds = search_runner_.repeat_with_other_seeds(
+        first, make_first_seed_capacity_search(design), options_.seeds);
     const auto without =
         std::ranges::find_if(seeds, [](const LimitSearch& s) { return std::isnan(s.limit()); });
     if (without != seeds.end()) {
@@ -372,7 +285,7 @@ class CapacitySearch {
     c.is_estimate = options_.rate ? !can_run_confirm(design.probe.rough_demand())
                                   : first.found.basis == MeasuredThroughput::Basis::estimate;
     c.limit = mean_of(c.limits, kDefaultAlpha);
-    if (options_.rate) c.nodes = min_nodes_for_all_seeds(seeds);
+    if (options_.rate) c.nodes = search_runner_.min_nodes_for_all_seeds(seeds);
     if (options_.rate && c.nodes == 0) {
       c.error = "no cluster size sufficed under every seed";
       return c;
@@ -382,7 +295,7 @@ class CapacitySearch {
     return c;
   }
 
-  SustainedLoad limit_in_challenges(const Design& design, const LimitSearch& search,
+  SustainedLoad limit_in_challenges(const SearchedDesign& design, const LimitSearch& search,
                                     const ChallengeTrials& trials) const {
     SustainedLoad c;
     c.values = without_challenge(config_.points[design.point].values);
@@ -411,7 +324,7 @@ class CapacitySearch {
     return c;
   }
 
-  void fill_utilization_and_headroom(const Design& design, const Searches& seeds,
+  void fill_utilization_and_headroom(const SearchedDesign& design, const LimitSearches& seeds,
                                      SustainedLoad& result) const {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
@@ -443,7 +356,8 @@ class CapacitySearch {
     }
   }
 
-  void estimate_nodes_needed_if_balanced(const Design& design, SustainedLoad& result) const {
+  void estimate_nodes_needed_if_balanced(const SearchedDesign& design,
+                                         SustainedLoad& result) const {
     const double nodes = options_.rate ? result.nodes : design.probe.nodes();
     // With dedicated replica sets, `live` counts shards, and a shard's own nodes are its spares.
     const std::uint32_t per_shard = result.nodes_per_shard;
@@ -459,29 +373,6 @@ class CapacitySearch {
         result.metrics.value_or("/metrics/workload/top_1_share/expected",
                                 result.metrics["/metrics/hotspot/key/hottest/0/share"]);
     result.hot_key_excess = result.hot_key_share * (live * per_shard / design.replicas - 1);
-  }
-
-  /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
-  /// is not monotonic in the size, so a candidate size runs under every seed.
-  std::uint32_t min_nodes_for_all_seeds(Searches& seeds) {
-    constexpr int kTries = 6;
-    for (int i = 0; i < kTries; ++i) {
-      double largest = 0;
-      for (const LimitSearch& s : seeds) largest = std::max(largest, s.passed ? s.passed->load : 0);
-      bool all = true;
-      for (LimitSearch& s : seeds) {
-        if (s.passed && s.passed->load == largest) continue;
-        all = false;
-        s.next = largest;
-        s.passed.reset();
-        const double smaller = largest - s.test.probe->nodes_per_shard();
-        if (!s.failed || s.failed->load < smaller) s.failed = LoadOutcome{.load = smaller};
-        s.step = 1;
-      }
-      if (all) return static_cast<std::uint32_t>(largest);
-      run_capacity_searches(seeds);
-    }
-    return 0;
   }
 
   std::string describe_why_capacity_search_failed(const LimitSearch& search) const {
@@ -506,117 +397,13 @@ class CapacitySearch {
         options_.spare.any() ? ", because too few replicas are up (/store/replication)" : "");
   }
 
-  /// Finds the cluster size that sustains the load with one node down, up to about twice the
-  /// current size.
-  std::optional<OneDown> find_cluster_size_surviving_node_failure(const Design& design,
-                                                                  const SustainedLoad& result,
-                                                                  const LimitSearch& first) {
-    const std::uint32_t now = options_.rate ? result.nodes : design.probe.nodes();
-    // At the bound itself, half of the trials fail even with all nodes up.
-    const bool is_bound =
-        options_.objective.empty() && first.found.basis != MeasuredThroughput::Basis::searched;
-    const double share = is_bound ? kJustBelowBound : 1;
-    const std::uint32_t count =
-        options_.rate ? options_.seeds : std::min(kFurtherSeeds, options_.seeds);
-    Searches seeds;
-    for (std::uint32_t seed = 0; seed < count; ++seed) {
-      LimitSearch& s = seeds.emplace_back(make_capacity_search(
-          design, {.nodes = 1}, options_.rate ? rate_ : share * result.limits.values[seed]));
-      s.test.seed = seed;
-      // The size must suffice under every seed, so none smaller than the first seed's is tried.
-      s.nodes =
-          std::max(s.nodes, seed == 0 ? now : static_cast<std::uint32_t>(seeds[0].passed->load));
-      s.next = s.nodes;
-      s.max_nodes = 2.0 * now + design.probe.nodes_per_shard();
-      if (seed > 0) continue;
-      run_capacity_searches(seeds);
-      if (!s.passed) return {};
-    }
-    run_capacity_searches(seeds);
-    if (!std::ranges::all_of(seeds, [](const auto& s) { return s.passed.has_value(); })) return {};
-    const std::uint32_t nodes = min_nodes_for_all_seeds(seeds);
-    if (nodes == 0) return {};
-    return OneDown{.nodes = nodes, .more = nodes - now};
-  }
-
-  /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
-  /// added node may not help.
-  std::vector<OtherSize> measure_larger_clusters(const Design& design, std::uint32_t current_nodes,
-                                                 const LimitSearch& searched) {
-    constexpr std::uint32_t kMaxAdded = 4;
-    std::vector<OtherSize> all;
-    const std::uint32_t unit = design.probe.nodes_per_shard();
-    const double largest =
-        std::min<double>(current_nodes + kMaxAdded * unit, design.probe.max_nodes());
-    for (std::uint32_t nodes = current_nodes; nodes <= largest; nodes += unit) {
-      LimitSearch like = make_capacity_search(design, options_.spare, 0);
-      like.nodes = nodes;
-      if (!options_.rate) like.similar = searched.found;
-      Searches first{like};
-      run_capacity_searches(first);
-      double sum = 0;
-      for (const LimitSearch& s : repeat_search_with_other_seeds(
-               first[0], like, std::min(kFurtherSeeds, options_.seeds))) {
-        if (std::isnan(s.limit())) return {};
-        sum += s.limit();
-      }
-      const double rate = sum / std::min(kFurtherSeeds, options_.seeds);
-      const double more = all.empty() ? 0 : rate / all.front().rate_per_s - 1;
-      const bool helps = more > (nodes - current_nodes) / (3.0 * current_nodes);
-      all.push_back({nodes, rate, helps});
-      if (helps) break;
-    }
-    return all.size() > 2 ? all : std::vector<OtherSize>{};
-  }
-
-  /// Doubles each service time in a search of its own, under the first seed, and returns those that
-  /// lower max throughput by more than 3%.
-  std::vector<CostEffect> measure_service_time_sensitivity(const Design& design,
-                                                           const LimitSearch& first) {
-    constexpr double kRelevantFactor = 0.97;
-    const Scenario e = config_.scenario(design.point);
-    const ServiceConfig& now = e.cluster.node.service;
-    std::vector<CostEffect> costs = service_times_of(now);
-    std::erase_if(costs, [](const CostEffect& cost) {
-      return cost.cost <= Duration{0} || cost.cost > std::chrono::hours{1};  // it may be infinite
-    });
-    // Some service times default to values derived from others. Pin them, so that only one changes
-    // at a time.
-    JsonValue fixed = design.config;
-    for (const auto& [name, cost] :
-         {std::pair{"multi_get", &now.multi_get}, std::pair{"multi_put", &now.multi_put},
-          std::pair{"append", &now.append}, std::pair{"multi_scan", &now.multi_scan}}) {
-      set_value(fixed, fmt::format("{}/{}", kServiceTimesSetting, name), json_of(*cost));
-    }
-    // The first search is the unchanged baseline.
-    std::vector<LoadProbe> probes;
-    probes.reserve(costs.size() + 1);
-    Searches searches;
-    for (std::size_t i = 0; i <= costs.size(); ++i) {
-      JsonValue changed = fixed;
-      if (i > 0) {
-        set_value(changed, fmt::format("{}/{}", kServiceTimesSetting, costs[i - 1].name),
-                  JsonValue::of_string(text_of(2 * costs[i - 1].cost)));
-      }
-      probes.emplace_back(changed, config_.file, config_.folder, *config_.registries);
-      LimitSearch& s = searches.emplace_back(make_capacity_search(design, options_.spare, 0));
-      s.test.probe = &probes.back();
-      s.similar = first.found;
-    }
-    run_capacity_searches(searches);
-    for (std::size_t i = 0; i < costs.size(); ++i)
-      costs[i].if_twice = searches[i + 1].limit() / searches[0].limit();
-    std::erase_if(costs, [](const CostEffect& cost) { return !(cost.if_twice < kRelevantFactor); });
-    std::ranges::stable_sort(costs, {}, &CostEffect::if_twice);
-    return costs;
-  }
-
   const ConfigFile& config_;
   const CapacityOptions& options_;
   double rate_;  ///< the rate to size the cluster for; 0 in a search for max throughput
   const bool has_challenges_{config_.first->challenge.on};
   Runner runner_;
-  std::vector<Design> designs_;
+  SearchRunner search_runner_{runner_, config_.points.size() > runs_per_design(config_)};
+  std::vector<SearchedDesign> designs_;
   std::vector<ChallengeTrials> trials_;  ///< of each design; empty without challenges
   std::atomic<int> finished_trials_{};
   std::mutex output_mutex_;
