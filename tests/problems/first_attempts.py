@@ -53,6 +53,15 @@ class FirstAttempts(CommandTest):
         for share, expected in zip(shares, (1 / 11, 10 / 11, 2 / 10, 32 / 40)):
             self.assert_within(float(share) / 100, expected, 0.05)
 
+    def test_verdict_of_the_lab_has_the_mean_over_the_seeds(self):
+        def share_moved(*options):
+            text = self.words("partition", "--strategies=ring:virtual_nodes=4", "--keys=10k", "--zipf=0", *options)
+            return text, float(re.search(r"From 10 to 11 nodes, ring, 4 vnodes moves (\S*)% of the data", text)[1])
+        text, mean = share_moved("--seeds=3")
+        self.assertEqual(mean, float(re.search(r"(\S*)% ±", text)[1]))
+        self.assertNotEqual(mean, share_moved()[1])
+        self.assertNotIn("From 10", self.words("partition", "--keys=10k", "--over=nodes=10,20", "--seeds=2"))
+
     def test_change_of_the_load_after_the_end_of_a_challenge_gets_a_warning(self):
         def warns(**settings):
             return "a challenge ends before" in self.words("check", "video", "--design=by creator", "--json",

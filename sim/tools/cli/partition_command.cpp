@@ -317,8 +317,7 @@ int sweep_placement_study(const Session& session, const PartitionArguments& argu
     results.push_back(std::move(run.result));
   }
   progress.clear();
-  Document doc = placement_sweep_document(config, results);
-  for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
+  const Document doc = placement_sweep_document(config, results);
   // The table is the summary, so --quiet prints it too.
   OutputFlags{.json = arguments.json}.print_document_or_json(session, doc, json);
   if (arguments.out.empty()) return kGood;

@@ -1,7 +1,10 @@
+#include "sim/tools/runs/placement_summary.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <map>
 
@@ -114,11 +117,20 @@ Document study_summary(const Result& result, Verbosity level) {
 }
 
 std::string placement_verdict(const Result& result) {
-  const PlacementResults p{result};
+  return placement_verdict_over_seeds(std::array{PlacementResults{result}});
+}
+
+std::string placement_verdict_over_seeds(std::span<const PlacementResults> seeds) {
+  const PlacementResults& p = seeds.front();
   if (p.strategies.empty()) return {};
+  const auto mean = [&](const std::string& metric) {
+    double sum = 0;
+    for (const PlacementResults& seed : seeds) sum += seed.metrics[metric];
+    return sum / static_cast<double>(seeds.size());
+  };
   const auto best_and_worst = [&](const std::string& metric) {
     std::vector<std::pair<double, std::string>> all;
-    for (const auto& s : p.strategies) all.emplace_back(p.metrics[s.path + metric], s.label);
+    for (const auto& s : p.strategies) all.emplace_back(mean(s.path + metric), s.label);
     return std::ranges::minmax(all);
   };
   const auto clause = [&](const std::string& metric, const char* pattern, NumberFormat format) {
@@ -130,10 +142,10 @@ std::string placement_verdict(const Result& result) {
   if (p.has_salted_keys()) {
     return fmt::format("For salted writes, {}; reads need {} the requests.",
                        clause("/salted_load/max_over_mean", kHasImbalance, &format_as_multiple),
-                       format_as_multiple(p.metrics["/metrics/reads_per_read"]));
+                       format_as_multiple(mean("/metrics/reads_per_read")));
   }
   if (const Json& listed = p.metrics.json("/metrics/listed_nodes");
-      !listed.empty() && p.changes.empty() && p.strategies.size() == 1) {
+      !listed.empty() && p.changes.empty() && p.strategies.size() == 1 && seeds.size() == 1) {
     const Json& top = *std::max_element(
         listed.begin(), listed.end(),
         [](const Json& a, const Json& b) { return a.at("load_share") < b.at("load_share"); });

@@ -60,6 +60,7 @@ bool is_study_result(const Result& result);
 Document placement_study_header(const ConfigFile& config, const Result& result);
 
 /// One table for a sweep of the study `placements`. `results` has each of ConfigFile::points.
+/// A verdict follows if they differ only in their seeds.
 Document placement_sweep_document(const ConfigFile& config, const std::vector<Result>& results);
 
 /// The tables of a lab study. For placement strategies they show the balance, the keys that move,

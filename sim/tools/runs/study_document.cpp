@@ -8,12 +8,14 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
+#include "sim/records/file_read.h"
 #include "sim/scenario/study_tables.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/placement_setup.h"
+#include "sim/tools/runs/placement_summary.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/stats/statistics.h"
 #include "sim/tools/values/metric_values.h"
@@ -320,9 +322,13 @@ Document placement_sweep_document(const ConfigFile& config, const std::vector<Re
   if (config.replications > 1)
     legend += fmt::format("; {} seeds; ± is a 95% confidence interval", config.replications);
   const auto key_count = [](const PlacementResults& p) { return p.metrics["/metrics/keys"]; };
-  return doc.note(legend)
+  doc.note(legend)
       .value("Key hash", describe_key_hashes(runs[0]))
       .value("Sampled", describe_key_sample(*std::ranges::max_element(runs, {}, key_count)));
+  for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
+  if (runs.size() == config.replications)
+    doc.blank_line().summary(placement_verdict_over_seeds(runs));
+  return doc;
 }
 
 Document study_document(const Result& result) {
