@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <nlohmann/json.hpp>
 #include <numeric>
 
 #include "sim/config/readable.h"
@@ -40,13 +41,14 @@ std::string placement_label(const Json& settings, const Json& all) {
 
 }  // namespace
 
-PlacementResults::PlacementResults(const Result& result) : metrics(result.metrics) {
+PlacementResults::PlacementResults(const Result& result)
+    : metrics(result.metrics), settings_(std::make_shared<const Json>()) {
   if (metrics.json("/metrics/strategies/0/add").is_null()) return;
-  settings = Json::parse(result.config).at("lab");
+  settings_ = std::make_shared<const Json>(Json::parse(result.config).at("lab"));
   const Json& all = metrics.json("/metrics/strategies");
   for (std::size_t i = 0; i < all.size(); ++i) {
     strategies.push_back({fmt::format("/metrics/strategies/{}", i),
-                          placement_label(settings.at("strategies").at(i), all)});
+                          placement_label(settings().at("strategies").at(i), all)});
   }
   const double before = metrics["/metrics/nodes"];
   for (const std::string change : {"add", "remove"}) {
@@ -58,7 +60,7 @@ PlacementResults::PlacementResults(const Result& result) : metrics(result.metric
                        fmt::format("{:.0f} to {}", before, format_counted_noun(after, "node")),
                        std::abs(after - before) == 1});
   }
-  if (!settings.value("reweight", Json{}).empty()) {
+  if (!settings().value("reweight", Json{}).empty()) {
     changes.push_back({"reweight", "Reweight", "new weights"});
   }
 }
@@ -72,17 +74,21 @@ double PlacementResults::max_load_of_salted_reads(const Strategy& strategy) cons
   const auto shares = metrics.json(writes + "/shares").get<std::vector<double>>();
   const auto salted_shares = metrics.json(writes + "/hot_shares").get<std::vector<double>>();
   std::vector<double> weights;
-  for (const Json& group : settings.at("weights")) {
+  for (const Json& group : settings().at("weights")) {
     weights.insert(weights.end(), group.value("count", std::size_t{1}), group.value("weight", 1.0));
   }
   weights.resize(shares.size(), 1);
   // A salt gets 1/salts of its key's writes but all of its reads. Other keys count once.
-  const double salts = settings.at("salt").get<double>();
+  const double salts = settings().at("salt").get<double>();
   double max_load = 0;
   for (std::size_t n = 0; n < shares.size(); ++n) {
     max_load = std::max(max_load, (shares[n] + (salts - 1) * salted_shares[n]) / weights[n]);
   }
   return max_load * std::accumulate(weights.begin(), weights.end(), 0.0);
+}
+
+bool PlacementResults::has_exact_salted_read_load() const {
+  return !metrics.json("/metrics/strategies/0/salted_load/hot_shares").empty();
 }
 
 std::string format_as_multiple(double ratio) {

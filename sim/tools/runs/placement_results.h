@@ -1,6 +1,7 @@
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
@@ -29,15 +30,17 @@ struct PlacementResults {
   /// without salting. Loads are per unit of node weight. Above 1,000 nodes the metrics lack the
   /// per-node shares, so this is a lower bound; see has_exact_salted_read_load().
   double max_load_of_salted_reads(const Strategy& strategy) const;
-  bool has_exact_salted_read_load() const {
-    return !metrics.json("/metrics/strategies/0/salted_load/hot_shares").empty();
-  }
+  bool has_exact_salted_read_load() const;
   bool has_salted_keys() const { return metrics["/metrics/salted_keys"] > 0; }
+  /// The section `lab` of the resolved config; null for other studies.
+  const nlohmann::ordered_json& settings() const { return *settings_; }
 
   MetricValues metrics;
-  nlohmann::ordered_json settings;   ///< the section `lab` of the resolved config
   std::vector<Strategy> strategies;  ///< the compared strategies; empty for other studies
   std::vector<Change> changes;       ///< the cluster changes that the config requests
+
+ private:
+  std::shared_ptr<const nlohmann::ordered_json> settings_;
 };
 
 using NumberFormat = std::string (*)(double);

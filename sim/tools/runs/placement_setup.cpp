@@ -5,6 +5,7 @@
 
 #include <cmath>
 #include <map>
+#include <nlohmann/json.hpp>
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
@@ -28,9 +29,9 @@ PlacementStudySetup setup_of_placement_study(const Point& point, const Placement
   };
   const double key_count = p.metrics["/metrics/keys"];
   const std::string keys = readable_count(key_count) + (key_count == 1 ? " key" : " keys");
-  if (const std::string file = p.settings.value("key_file", ""); !file.empty()) {
+  if (const std::string file = p.settings().value("key_file", ""); !file.empty()) {
     studied.push_back(keys + " from " + (file == "-" ? "standard input" : file));
-  } else if (const auto largest = p.settings.value("largest", nlohmann::ordered_json{});
+  } else if (const auto largest = p.settings().value("largest", nlohmann::ordered_json{});
              !largest.is_null()) {
     studied.push_back(keys);
     studied.push_back(fmt::format("{} on the {} largest",
@@ -39,19 +40,19 @@ PlacementStudySetup setup_of_placement_study(const Point& point, const Placement
     assumed.emplace_back("equal keys within both groups");
   } else {
     studied.push_back(keys);
-    studied.push_back(fmt::format("Zipf {}", p.settings.value("zipf", 0.0)));
+    studied.push_back(fmt::format("Zipf {}", p.settings().value("zipf", 0.0)));
   }
   studied.push_back(format_counted_noun(p.metrics["/metrics/nodes"], "node"));
-  studied.push_back(fmt::format("RF {}", p.settings.value("replicas", 1)));
+  studied.push_back(fmt::format("RF {}", p.settings().value("replicas", 1)));
   if (p.has_salted_keys()) {
     studied.push_back(format_counted_noun(p.metrics["/metrics/salted_keys"], "key") + " with " +
-                      format_counted_noun(p.settings.value("salt", 1.0), "salt"));
+                      format_counted_noun(p.settings().value("salt", 1.0), "salt"));
     assume("salted_keys", "salts for keys above a fifth of a node's mean load");
   }
   for (std::size_t i = 0; i < p.strategies.size(); ++i) {
-    const auto& settings = p.settings.at("strategies").at(i);
+    const auto& settings = p.settings().at("strategies").at(i);
     const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
-    if (settings.value("strategy", "") == "ketama" && !p.settings.value("key_file", "").empty()) {
+    if (settings.value("strategy", "") == "ketama" && !p.settings().value("key_file", "").empty()) {
       const std::size_t named = settings.value("server_names", nlohmann::ordered_json{}).size();
       if (static_cast<double>(named) < p.metrics[p.strategies[i].path + "/add/nodes"])
         append_unique(assumed,
@@ -64,7 +65,7 @@ PlacementStudySetup setup_of_placement_study(const Point& point, const Placement
     assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
                                   settings.value("strategy", "")));
   }
-  if (p.settings.value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
+  if (p.settings().value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
     assume("remove_order", "the last nodes leave");
   }
   return {std::move(studied), std::move(assumed)};
@@ -76,7 +77,7 @@ Document placement_study_header(const ConfigFile& config, const Result& result) 
 }
 
 std::string describe_key_hashes(const PlacementResults& results) {
-  if (results.settings.value("key_file", "").empty()) return {};
+  if (results.settings().value("key_file", "").empty()) return {};
   std::vector<std::string> hashes;
   std::map<std::string, std::vector<std::string>> users;
   for (const auto& s : results.strategies) {

@@ -7,6 +7,7 @@
 #include <array>
 #include <functional>
 #include <map>
+#include <nlohmann/json.hpp>
 
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/placement_setup.h"
@@ -153,7 +154,7 @@ std::string placement_verdict_over_seeds(std::span<const PlacementResults> seeds
                        top.value("name", ""), format_percent(top.value("load_share", 0.0)),
                        format_percent(top.value("keys", 0.0) / p.metrics["/metrics/keys"]));
   }
-  if (differ_only_in_vnodes(p.settings.at("strategies"))) {
+  if (differ_only_in_vnodes(p.settings().at("strategies"))) {
     return fmt::format(
         "On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
         clause("/keys/max_over_mean", "{} has a key imbalance of {}", &format_as_multiple));

@@ -134,7 +134,7 @@ void add_key_ownership_table(Document& doc, const PlacementResults& results, std
 
 /// The partition of each key of a short key file, under the strategies with fixed partitions.
 void add_key_partition_table(Document& doc, const PlacementResults& results) {
-  if (results.settings.value("key_file", "").empty()) return;
+  if (results.settings().value("key_file", "").empty()) return;
   DataTable table{{{"partition of each key"}}};
   for (const auto& s : results.strategies) {
     const Json& keys = results.metrics.json(s.path + "/each_key");
