@@ -22,6 +22,7 @@
 #include "sim/tools/output/progress.h"
 #include "sim/tools/ranking/scorecard_text.h"
 #include "sim/tools/runs/kept_results.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
@@ -77,11 +78,14 @@ std::vector<std::string> earlier_results_lines(const std::filesystem::path& fold
                                                const SweepResult& sweep) {
   std::vector<std::string> lines;
   if (sweep.replaced_other_settings)
-    lines.emplace_back("Replaced: a sweep of other settings (another --out keeps both)");
-  if (const std::filesystem::path whole = whole_sweep_in(folder); !whole.empty()) {
-    lines.push_back(fmt::format("Whole sweep{}: {}",
-                                have_same_settings(whole, folder) ? "" : ", of other settings",
-                                (whole / "").string()));
+    lines.emplace_back(
+        "Replaced: a sweep of other settings or another model (another --out keeps both)");
+  for (const auto& [label, kept] : {std::pair{"Whole sweep", whole_sweep_in(folder)},
+                                    {"Wider selection", wider_selection_in(folder)}}) {
+    if (kept.empty()) continue;
+    lines.push_back(fmt::format("{}{}: {}", label,
+                                have_same_settings(kept, folder) ? "" : ", of other settings",
+                                (kept / "").string()));
   }
   return lines;
 }
@@ -142,6 +146,7 @@ class ConfigRun {
     }
     // Rerunning a result file does not overwrite it, so that a difference stays visible.
     const bool keep = !config_.earlier_metrics || !arguments_.out.empty();
+    if (keep && arguments_.out.empty()) refuse_to_replace_foreign_result(file);
     ProgressBar progress{terminal_, arguments_.quiet};
     progress.expect(cost_.time);
     LiveLoad live{terminal_};
@@ -188,6 +193,7 @@ class ConfigRun {
     if (replaced) {
       where += ", replacing a result of other settings";
       if (arguments_.out.empty()) where += " (--out keeps both)";
+      if (arguments_.quiet || is_output_for_programs()) print_message(terminal_, "note: " + where);
     }
     const Document files = Document{}.verbatim(where).verbatim(write_requested_trace(notable));
 
@@ -227,8 +233,7 @@ class ConfigRun {
     const std::filesystem::path folder = checked_sweep_output_folder();
     if (!arguments_.csv.empty())
       check_writable(std::filesystem::path{arguments_.csv} / "operations.csv");
-    if (!arguments_.fresh && (!arguments_.quiet || arguments_.merge))
-      warn_if_model_version_differs(folder);
+    if (!arguments_.fresh) warn_if_model_version_differs(folder);
     const nlohmann::ordered_json stored_options =
         arguments_.fresh ? nullptr : stored_scaling_options(folder);
     SweepResult sweep;
@@ -380,9 +385,7 @@ class ConfigRun {
     }
     // If the results' names differ, none identifies the sweep.
     if (std::ranges::count(config_.swept_settings(), "/name") > 0) return folder;
-    std::set<std::string> results;
-    for (std::size_t i = 0; i < config_.points.size(); ++i) results.insert(result_name(config_, i));
-    const std::string other = scenario_name_in_folder(folder, std::move(results));
+    const std::string other = scenario_name_in_folder(folder, result_names(config_));
     if (!other.empty() && other != config_.name) {
       throw UsageError(fmt::format(
           "{}: has the results of \"{}\", which those of \"{}\" would replace; --out names "

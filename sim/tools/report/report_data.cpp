@@ -354,8 +354,9 @@ class ReportReader {
       read_or_record_error(path, [&] { add_file(path); });
     } else if (is_sweep_folder(path)) {
       read_or_record_error(path, [&] { add_sweep(path); });
-      if (const std::filesystem::path whole = whole_sweep_in(path); !whole.empty())
-        add(whole.string());
+      for (const std::filesystem::path& kept : {wider_selection_in(path), whole_sweep_in(path)}) {
+        if (!kept.empty()) add(kept.string());
+      }
     } else {
       add_folder(path);
     }

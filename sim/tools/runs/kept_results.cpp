@@ -10,9 +10,12 @@
 #include "sim/config/json_value.h"
 #include "sim/config/text.h"
 #include "sim/records/whole_file.h"
+#include "sim/scenario/version.h"
 #include "sim/tools/config/program_files.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/settings/top_settings.h"
 #include "sim/tools/values/result_members.h"
 #include "sim/tools/values/selection.h"
 
@@ -24,6 +27,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* kEarlierSweep = "earlier_sweep";
 constexpr const char* kWholeSweep = "whole_sweep";
+constexpr const char* kWiderSelection = "wider_selection";
 constexpr const char* kOtherCells = "other_cells";
 constexpr const char* kKeptMarker = ".shardsim-kept";
 constexpr std::string_view kUnfinishedCopyPrefix = ".shardsim-copy-";
@@ -34,6 +38,11 @@ fs::path kept_subfolder(const fs::path& folder, const char* name) {
   std::error_code unknown;
   while (fs::exists(path, unknown) && !fs::exists(path / kKeptMarker, unknown)) path += "_";
   return path;
+}
+
+std::vector<fs::path> folder_and_kept_subfolders(const fs::path& folder) {
+  return {kept_subfolder(folder, kWholeSweep), kept_subfolder(folder, kWiderSelection),
+          kept_subfolder(folder, kOtherCells), folder, kept_subfolder(folder, kEarlierSweep)};
 }
 
 std::set<std::string> entry_names_in(const fs::path& folder) {
@@ -81,15 +90,82 @@ std::set<std::string> options_in_summary(std::string_view summary, bool selectin
   return options;
 }
 
-/// Removes only results and summaries; the folder stays if it also has the user's files.
+bool summaries_have_same_settings(std::string_view a, std::string_view b) {
+  const auto settings = [](std::string_view summary) {
+    auto config = nlohmann::ordered_json::parse(member_text(summary, "config").value_or("{}"),
+                                                nullptr, false);
+    for (const char* dropped_by_selection : {"expect", "answer"}) {
+      if (config.is_object()) config.erase(dropped_by_selection);
+    }
+    return std::pair{config, options_in_summary(summary, false)};
+  };
+  return settings(a) == settings(b);
+}
+
+/// Orders selections by their results, except that --quick alone is the widest: its verdict covers
+/// all designs and challenges.
+std::pair<bool, std::size_t> width_of_selection(std::string_view summary, std::size_t results) {
+  const auto is_quick = [](const std::string& option) {
+    return option.starts_with(kQuickSelection);
+  };
+  return {std::ranges::all_of(options_in_summary(summary, true), is_quick), results};
+}
+
+std::pair<bool, std::size_t> width_of_selection_in(const fs::path& folder) {
+  return width_of_selection(summary_text_in(folder), result_files_in_summary(folder).size());
+}
+
+/// The folder stays if it also has the user's files.
 void remove_kept_subfolder(const fs::path& path) {
   std::error_code ignored;
-  for (const char* name : kSweepSummaryFiles) fs::remove(path / name, ignored);
-  for (const std::string& name : numbered_results_in(path)) {
+  std::set<std::string> own = result_files_in_summary(path);
+  for (const char* name : kSweepSummaryFiles) {
+    if (!own.empty()) fs::remove(path / name, ignored);
+  }
+  own.merge(file_names_listed_in(path / kKeptMarker));
+  for (const std::string& name : own) {
     if (is_result_in_folder(path, name)) fs::remove(path / name, ignored);
   }
   fs::remove(path / kKeptMarker, ignored);
   fs::remove(path, ignored);
+}
+
+void rename_earlier_sweep(const fs::path& folder, const char* name) {
+  remove_kept_subfolder(kept_subfolder(folder, name));
+  std::error_code error;
+  fs::rename(kept_subfolder(folder, kEarlierSweep), kept_subfolder(folder, name), error);
+  if (error) throw make_write_error(folder / name, error.value());
+}
+
+/// Copies the results of `source` to other_cells/, unless a subfolder besides `source` keeps them.
+void keep_as_other_cells(const fs::path& folder, const fs::path& source,
+                         const std::set<std::string>& names) {
+  std::set<std::string> kept;
+  for (const char* name : {kWholeSweep, kWiderSelection, kOtherCells}) {
+    if (const fs::path place = kept_subfolder(folder, name); place != source)
+      kept.merge(config_hashes_in(place));
+  }
+  const fs::path cells = kept_subfolder(folder, kOtherCells);
+  std::string listed = file_text_or_empty(cells / kKeptMarker);
+  for (const std::string& name : names) {
+    if (!is_result_in_folder(source, name) || kept.contains(result_config_hash(source / name)))
+      continue;
+    std::string unused_name = name;  // the point may already be there with other settings
+    for (int number = 0; fs::exists(cells / unused_name); ++number)
+      unused_name = fmt::format("{:03}{}", number, without_point_number(name));
+    listed += unused_name + "\n";
+    write_atomically(cells / kKeptMarker, listed);
+    write_atomically(cells / unused_name, result_text_for_folder(source / name, cells));
+  }
+}
+
+/// Whether a kept sweep makes the selection in `finished` redundant.
+bool is_covered_by_kept_sweep(const fs::path& folder, const fs::path& finished) {
+  const fs::path whole = whole_sweep_in(folder);
+  const fs::path wider = wider_selection_in(folder);
+  return (!whole.empty() && have_same_settings(whole, finished)) ||
+         (!wider.empty() && have_same_settings(wider, finished) &&
+          width_of_selection_in(wider) > width_of_selection_in(finished));
 }
 
 fs::path create_folder_for_copy(const fs::path& parent) {
@@ -103,7 +179,7 @@ fs::path create_folder_for_copy(const fs::path& parent) {
 
 void copy_sweep_files(const fs::path& from, const fs::path& to) {
   write_atomically(to / kKeptMarker, "");
-  for (const std::string& name : result_files_in_index(from)) {
+  for (const std::string& name : result_files_in_summary(from)) {
     if (is_result_in_folder(from, name))
       write_atomically(to / name, result_text_for_folder(from / name, to));
   }
@@ -116,9 +192,7 @@ void copy_sweep_files(const fs::path& from, const fs::path& to) {
 }  // namespace
 
 KeptResults::KeptResults(const fs::path& folder) {
-  for (const fs::path& place :
-       {kept_subfolder(folder, kWholeSweep), kept_subfolder(folder, kOtherCells), folder,
-        kept_subfolder(folder, kEarlierSweep)}) {
+  for (const fs::path& place : folder_and_kept_subfolders(folder)) {
     for (const std::string& name : numbered_results_in(place))
       by_point_.emplace(without_point_number(name), place / name);
   }
@@ -162,7 +236,7 @@ void keep_finished_sweep(const fs::path& folder) {
   try {
     copy_sweep_files(folder, copy);
   } catch (const RunError&) {
-    remove_kept_subfolder(copy);
+    fs::remove_all(copy, error);
     throw;
   }
   // Of several processes, the first to rename has copied before any wrote a result.
@@ -177,64 +251,80 @@ fs::path whole_sweep_in(const fs::path& folder) {
   return is_sweep_folder(whole) ? whole : fs::path{};
 }
 
+fs::path wider_selection_in(const fs::path& folder) {
+  const fs::path wider = kept_subfolder(folder, kWiderSelection);
+  return is_sweep_folder(wider) ? wider : fs::path{};
+}
+
 bool have_same_settings(const fs::path& sweep, const fs::path& other) {
-  const auto settings = [](const fs::path& folder) {
-    const std::string summary = summary_text_in(folder);
-    auto config = nlohmann::ordered_json::parse(member_text(summary, "config").value_or("{}"),
-                                                nullptr, false);
-    for (const char* dropped_by_selection : {"expect", "answer"}) {
-      if (config.is_object()) config.erase(dropped_by_selection);
-    }
-    return std::pair{config, options_in_summary(summary, false)};
-  };
-  return settings(sweep) == settings(other);
+  return summaries_have_same_settings(summary_text_in(sweep), summary_text_in(other));
 }
 
 bool is_summary_of_selection(std::string_view summary) {
   return !options_in_summary(summary, true).empty();
 }
 
-void keep_unselected_results(const fs::path& folder, const std::set<std::string>& results,
+void keep_unselected_results(const fs::path& folder, std::string_view summary,
+                             const std::set<std::string>& results,
                              const std::set<std::string>& earlier) {
-  const fs::path finished = kept_subfolder(folder, kEarlierSweep);
-  if (is_sweep_folder(finished) && !is_summary_of_selection(summary_text_in(finished))) {
-    remove_kept_subfolder(kept_subfolder(folder, kWholeSweep));
-    std::error_code error;
-    fs::rename(finished, kept_subfolder(folder, kWholeSweep), error);
-    if (error) throw make_write_error(folder / kWholeSweep, error.value());
+  if (const fs::path finished = kept_subfolder(folder, kEarlierSweep); is_sweep_folder(finished)) {
+    if (!is_summary_of_selection(summary_text_in(finished))) {
+      rename_earlier_sweep(folder, kWholeSweep);
+    } else if (width_of_selection_in(finished) > width_of_selection(summary, results.size()) &&
+               !is_covered_by_kept_sweep(folder, finished)) {
+      const fs::path wider = kept_subfolder(folder, kWiderSelection);
+      keep_as_other_cells(folder, wider, result_files_in_summary(wider));
+      rename_earlier_sweep(folder, kWiderSelection);
+    }
   }
-  const std::set<std::string> in_whole = config_hashes_in(kept_subfolder(folder, kWholeSweep));
   std::set<std::string> selected;
   for (const std::string& name : results) selected.insert(without_point_number(name));
-  const fs::path cells = kept_subfolder(folder, kOtherCells);
-  for (const std::string& name : earlier) {
-    if (selected.contains(without_point_number(name)) || !is_result_in_folder(folder, name) ||
-        in_whole.contains(result_config_hash(folder / name)))
-      continue;
-    write_atomically(cells / kKeptMarker, "");
-    write_atomically(cells / name, result_text_for_folder(folder / name, cells));
-  }
+  std::set<std::string> unselected = earlier;
+  std::erase_if(unselected, [&](const std::string& name) {
+    return selected.contains(without_point_number(name));
+  });
+  keep_as_other_cells(folder, folder, unselected);
 }
 
-bool remove_superseded_results(const fs::path& folder) {
-  std::vector<fs::path> superseded{kept_subfolder(folder, kEarlierSweep)};
-  std::vector<fs::path> remaining{folder};
-  const bool is_selection = is_summary_of_selection(summary_text_in(folder));
-  for (const char* name : {kWholeSweep, kOtherCells})
-    (is_selection ? remaining : superseded).push_back(kept_subfolder(folder, name));
-  const bool loses_results = std::ranges::any_of(superseded, [&](const fs::path& sweep) {
-    if (!fs::exists(sweep) || (is_sweep_folder(sweep) && have_same_settings(sweep, folder)))
-      return false;
-    std::set<std::string> hashes;
-    for (const fs::path& place : remaining) hashes.merge(config_hashes_in(place));
-    return !std::ranges::includes(hashes, config_hashes_in(sweep));
-  });
-  for (const fs::path& path : superseded) remove_kept_subfolder(path);
+void remove_superseded_results(const fs::path& folder) {
+  remove_kept_subfolder(kept_subfolder(folder, kEarlierSweep));
+  const std::string summary = summary_text_in(folder);
+  for (const char* name : {kWholeSweep, kWiderSelection, kOtherCells}) {
+    const fs::path kept = kept_subfolder(folder, name);
+    if (!is_summary_of_selection(summary) || summary_text_in(kept) == summary)
+      remove_kept_subfolder(kept);
+  }
   for (const std::string& name : entry_names_in(folder)) {
     std::error_code ignored;
     if (name.starts_with(kUnfinishedCopyPrefix)) fs::remove_all(folder / name, ignored);
   }
-  return loses_results;
+}
+
+ResultInventory::ResultInventory(const fs::path& folder) : folder_(folder) {
+  for (const fs::path& path : folder_and_kept_subfolders(folder)) {
+    Place& place = places_.emplace_back(Place{summary_text_in(path)});
+    for (const std::string& name : numbered_results_in(path)) {
+      const std::optional<int> model = result_model_version(path / name);
+      if (!model) continue;
+      place.hash_by_file[name] = result_config_hash(path / name);
+      place.has_other_model |= *model != kModelVersion;
+    }
+  }
+}
+
+bool ResultInventory::has_lost_results(const std::set<std::string>& skipped) const {
+  std::set<std::string> remaining;
+  for (const fs::path& path : folder_and_kept_subfolders(folder_))
+    remaining.merge(config_hashes_in(path));
+  const std::string summary = summary_text_in(folder_);
+  return std::ranges::any_of(places_, [&](const Place& place) {
+    if (!place.has_other_model && is_summary_of_selection(place.summary) &&
+        summaries_have_same_settings(place.summary, summary))
+      return false;
+    return std::ranges::any_of(place.hash_by_file, [&](const auto& result) {
+      return !remaining.contains(result.second) && !skipped.contains(result.first);
+    });
+  });
 }
 
 }  // namespace shardsim

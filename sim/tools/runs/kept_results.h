@@ -5,14 +5,17 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 // The results that a sweep's folder keeps in subfolders, beside those of its latest sweep:
 //
-//   earlier_sweep/  the last finished sweep, until the next one has finished
-//   whole_sweep/    the sweep from which --design or --challenge has selected
-//   other_cells/    the other results that a selection would have removed
+//   earlier_sweep/    the last finished sweep, until the next one has finished
+//   whole_sweep/      the sweep from which --design, --challenge or --quick has selected
+//   wider_selection/  a selection that a narrower one has followed
+//   other_cells/      the other results that a selection would have removed
 //
 // A hidden file marks these subfolders, so that a user's folder of the same name is never touched.
+// In other_cells/, which has no summary, it lists the results.
 
 namespace shardsim {
 
@@ -40,6 +43,8 @@ void keep_finished_sweep(const std::filesystem::path& folder);
 
 /// Empty if the folder has no whole_sweep/.
 std::filesystem::path whole_sweep_in(const std::filesystem::path& folder);
+/// Empty if the folder has no wider_selection/.
+std::filesystem::path wider_selection_in(const std::filesystem::path& folder);
 
 /// Whether two folders have sweeps of the same config and options, apart from a selection.
 bool have_same_settings(const std::filesystem::path& sweep, const std::filesystem::path& other);
@@ -47,14 +52,33 @@ bool have_same_settings(const std::filesystem::path& sweep, const std::filesyste
 /// Whether the text of a summary.json is that of a selection.
 bool is_summary_of_selection(std::string_view summary);
 
-/// Keeps what a selection with these `results` does not replace: an earlier whole sweep, and the
-/// `earlier` results of other points. Throws RunError if a file can't be written.
-void keep_unselected_results(const std::filesystem::path& folder,
+/// Keeps what a selection with this `summary` and these `results` does not replace: a wider sweep,
+/// and the `earlier` results of other points. Throws RunError if a file can't be written.
+void keep_unselected_results(const std::filesystem::path& folder, std::string_view summary,
                              const std::set<std::string>& results,
                              const std::set<std::string>& earlier);
 
-/// Removes the subfolders that the folder's finished sweep supersedes. Returns whether results of
-/// other settings were lost.
-bool remove_superseded_results(const std::filesystem::path& folder);
+/// Removes the subfolders that the folder's finished sweep supersedes.
+void remove_superseded_results(const std::filesystem::path& folder);
+
+/// The results that a folder and those subfolders have before a sweep.
+class ResultInventory {
+ public:
+  explicit ResultInventory(const std::filesystem::path& folder);
+
+  /// Whether any of them is gone after the sweep. Those that the sweep's own settings have produced
+  /// do not count: the short runs of --quick, and what other tasks have run of the `skipped` files.
+  bool has_lost_results(const std::set<std::string>& skipped) const;
+
+ private:
+  struct Place {
+    std::string summary;
+    std::map<std::string, std::string> hash_by_file{};
+    bool has_other_model{};
+  };
+
+  std::filesystem::path folder_;
+  std::vector<Place> places_;
+};
 
 }  // namespace shardsim

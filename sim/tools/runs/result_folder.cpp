@@ -6,19 +6,17 @@
 
 #include <cerrno>
 #include <fstream>
-#include <sstream>
 
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/runs/kept_results.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 
 namespace {
-
-constexpr const char* kSweepJournal = ".shardsim-sweep";
 
 std::string read_result_file_header(const std::filesystem::path& file) {
   constexpr std::streamsize kHead = 16'384;
@@ -32,12 +30,6 @@ std::string read_result_file_header(const std::filesystem::path& file) {
 std::string read_result_header_string(const std::filesystem::path& file, std::string_view name) {
   const std::string json{member_text(read_result_file_header(file), name).value_or("")};
   return json.starts_with('"') ? value_text(json) : "";
-}
-
-void collect_result_names_from_journal(const std::filesystem::path& folder,
-                                       std::set<std::string>& names) {
-  std::istringstream journal{file_text_or_empty(folder / kSweepJournal)};
-  for (std::string name; std::getline(journal, name);) names.insert(name);
 }
 
 }  // namespace
@@ -68,20 +60,9 @@ std::string result_name(const ConfigFile& config, std::size_t sweep_point_index)
   return point_name(config, sweep_point_index) + ".json";
 }
 
-std::set<std::string> result_files_in_index(const std::filesystem::path& folder) {
-  const std::string text = file_text_or_empty(folder / "index.csv");
-  const std::string_view csv = text;
+std::set<std::string> result_names(const ConfigFile& config) {
   std::set<std::string> names;
-  if (!csv.starts_with("file,")) return names;
-  bool quoted = false;  // such cells may contain newlines, and are never file names
-  std::size_t row = 0;
-  for (std::size_t i = 0; i < csv.size(); ++i) {
-    if (csv[i] == '"') quoted = !quoted;
-    if (csv[i] != '\n' || quoted) continue;
-    const std::string_view line = csv.substr(row, i - row);
-    names.emplace(line.substr(0, line.find(',')));
-    row = i + 1;
-  }
+  for (std::size_t i = 0; i < config.points.size(); ++i) names.insert(result_name(config, i));
   return names;
 }
 
@@ -103,7 +84,7 @@ std::optional<int> result_model_version(const std::filesystem::path& file) {
 std::string scenario_name_in_folder(const std::filesystem::path& folder,
                                     std::set<std::string> results) {
   std::string name = read_result_header_string(folder / "summary.json", "name");
-  collect_result_names_from_journal(folder, results);
+  results.merge(file_names_listed_in(folder / kSweepJournal));
   for (const std::string& file : results) {
     if (name.empty()) name = read_result_header_string(folder / file, "name");
   }
@@ -138,12 +119,12 @@ void ResultFolder::copy_earlier_sweep() {
 void ResultFolder::clear_earlier_sweep() {
   const std::lock_guard lock{mutex_};
   if (begun_) return;
-  earlier_ = result_files_in_index(folder_);
+  earlier_ = result_files_in_summary(folder_);
   std::string journal;
   for (const auto* names : {&earlier_, &results_}) {
     for (const std::string& name : *names) journal += name + "\n";
   }
-  collect_result_names_from_journal(folder_, earlier_);
+  earlier_.merge(file_names_listed_in(journal_->path()));
   write_all(journal_->descriptor(), journal, journal_->path());
   for (const char* name : kSweepSummaryFiles) ::unlink((folder_ / name).c_str());
   for (const std::string& name : results_) {
@@ -176,7 +157,7 @@ void ResultFolder::write(const std::string& name, std::string_view text) {
 void ResultFolder::finish(std::string_view index_csv_text, std::string_view points_csv_text,
                           std::string_view summary_json_text) {
   std::error_code unknown;
-  if (!begun_ && kept_.empty() && std::filesystem::exists(folder_ / "index.csv", unknown)) {
+  if (!begun_ && kept_.empty() && std::filesystem::exists(folder_ / "summary.json", unknown)) {
     throw RunError(fmt::format("{}: no new result was written; its files are from an earlier sweep",
                                folder_.string()));
   }
@@ -184,13 +165,13 @@ void ResultFolder::finish(std::string_view index_csv_text, std::string_view poin
   write_atomically(folder_ / "index.csv", index_csv_text, [this] { clear_earlier_sweep(); });
   write_atomically(folder_ / "points.csv", points_csv_text);
   if (is_summary_of_selection(summary_json_text))
-    keep_unselected_results(folder_, results_, earlier_);
+    keep_unselected_results(folder_, summary_json_text, results_, earlier_);
   write_atomically(folder_ / "summary.json", summary_json_text);
   earlier_.merge(discarded_);
   for (const std::string& name : earlier_) {
     if (!results_.contains(name)) remove_result(name);
   }
-  has_replaced_other_settings_ = remove_superseded_results(folder_);
+  remove_superseded_results(folder_);
   ::unlink(journal_->path().c_str());
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <filesystem>
 #include <mutex>
 #include <optional>
@@ -14,17 +13,13 @@ namespace shardsim {
 
 struct ConfigFile;
 
-/// The files that a finished sweep has beside its results. The first marks it as finished.
-inline constexpr std::array kSweepSummaryFiles{"summary.json", "index.csv", "points.csv"};
-
 /// A short file name for a run, from its swept values: "003_ring_r2".
 std::string point_name(const ConfigFile& config, std::size_t sweep_point_index);
 /// The name of the run's result file in the folder of its sweep.
 std::string result_name(const ConfigFile& config, std::size_t sweep_point_index);
+std::set<std::string> result_names(const ConfigFile& config);
 
-/// The result files that the folder's index.csv lists.
-std::set<std::string> result_files_in_index(const std::filesystem::path& folder);
-/// Whether a name, which may come from an edited index, is that of a result in this very folder.
+/// Whether a name, which may come from an edited summary, is that of a result in this very folder.
 bool is_result_in_folder(const std::filesystem::path& folder, const std::string& name);
 
 /// A result file's config_hash(), which covers the model version. Empty if there is no result.
@@ -73,8 +68,6 @@ class ResultFolder {
   /// the folder has the index of an earlier one.
   void finish(std::string_view index_csv_text, std::string_view points_csv_text,
               std::string_view summary_json_text);
-  /// Whether finish() has removed results of a sweep with other settings.
-  bool has_replaced_other_settings() const { return has_replaced_other_settings_; }
 
  private:
   void copy_earlier_sweep();
@@ -87,7 +80,6 @@ class ResultFolder {
   std::optional<LockedFile> journal_;
   std::mutex mutex_;
   bool begun_{};
-  bool has_replaced_other_settings_{};
   std::set<std::string> earlier_;  ///< results that earlier sweeps may have left in the folder
   std::set<std::string> kept_;     ///< earlier results that are also results of this sweep
   std::set<std::string> discarded_;

@@ -327,11 +327,11 @@ SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
   result.given = config.points.front().given;
   result.config_folder = config.folder_from(store.file.parent_path());
   if (store.complete) store.complete(result);
-  const std::string earlier_config = read_result_file_json_member(store.file, "config");
+  const std::string earlier_hash = read_result_file_json_member(store.file, "config_hash");
   single.write_error = write_result(result, store.file, store.csv);
   single.replaced_other_config =
-      !earlier_config.empty() && !single.write_error &&
-      earlier_config != read_result_file_json_member(store.file, "config");
+      !earlier_hash.empty() && !single.write_error &&
+      earlier_hash != read_result_file_json_member(store.file, "config_hash");
   return single;
 }
 

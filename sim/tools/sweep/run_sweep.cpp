@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
@@ -13,6 +14,7 @@
 #include "sim/tools/config/schema_cost.h"
 #include "sim/tools/runs/equal_cells.h"
 #include "sim/tools/runs/kept_results.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/sweep/breaking_point.h"
@@ -81,6 +83,7 @@ std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
                                     const ConfigFile& config, const SweepOptions& options,
                                     ResultFolder* folder, const SweepPart& part = {},
                                     std::uint32_t passes = 1) {
+  refuse_to_replace_foreign_files(options.folder, result_names(config));
   std::vector<std::size_t> runs;
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   runner.plan_runs(static_cast<double>(runs.size() * passes));
@@ -97,10 +100,17 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
     const RankedSweep ranked{config, sweep, to_warnings(options.doubts)};
     folder.finish(index_csv(config, sweep, assessed_csv_metrics(ranked)), per_design_csv(ranked),
                   summary_json(ranked));
-    sweep.replaced_other_settings = folder.has_replaced_other_settings();
   } catch (const RunError& e) {
     sweep.error = e.what();
   }
+}
+
+std::set<std::string> files_of_skipped_runs(const ConfigFile& config, const SweepResult& sweep) {
+  std::set<std::string> files;
+  for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
+    if (sweep.runs[i].status == RunStatus::not_run) files.insert(result_name(config, i));
+  }
+  return files;
 }
 
 /// Throws RunError if results are missing. An index with gaps would pass for a complete one.
@@ -178,6 +188,7 @@ class GrowingSweep {
   /// Returns false if longer runs are needed.
   bool add_seeds_until_settled(std::span<const std::uint32_t> looks) {
     const ConfigFile all = config_.repeated(looks.back());
+    refuse_to_replace_foreign_files(options_.folder, result_names(all));
     std::vector<std::vector<double>> predictions =
         predict_imbalances_of_points(config_, options_.jobs);
     for (std::size_t point = 0; point < points_; ++point)
@@ -297,6 +308,7 @@ std::vector<std::uint32_t> planned_seeds(std::size_t points, double requests, bo
 
 SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options) {
   ResultFolder folder{options.folder, {}};
+  const ResultInventory earlier{options.folder};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   ThroughputMeter meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, &folder)};
@@ -305,6 +317,7 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
     sweep.breaking_point =
         find_breaking_point(config, RankedSweep{config, sweep}.ranking, options.jobs);
   check_expectations_and_write_summary(config, sweep, options, folder);
+  sweep.replaced_other_settings = earlier.has_lost_results(files_of_skipped_runs(config, sweep));
   return sweep;
 }
 
@@ -330,10 +343,14 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
                        options.budget) == 1) {
     options.carried_seeds = kMinReplications;
   }
+  const ResultInventory earlier{options.folder};
   for (;;) {
     if (options.run_length) set_run_length(config, *options.run_length);
     GrowingSweep sweep{config, options};
-    if (std::optional<SweepResult> result = sweep.run()) return std::move(*result);
+    if (std::optional<SweepResult> result = sweep.run()) {
+      result->replaced_other_settings = earlier.has_lost_results({});
+      return std::move(*result);
+    }
     options.budget = std::floor(sweep.unspent_budget());  // summary.json has a whole number
     options.run_length = options.run_length->longer();
     options.so_far = {};

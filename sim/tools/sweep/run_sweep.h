@@ -60,7 +60,7 @@ struct SweepResult {
   bool settled{};  ///< more seeds would change nothing; set by execute_sweep_until_settled()
   std::optional<RunLength> run_length{};  ///< the length of the runs, if the sweep chose it
   double budget{kRequestBudget};          ///< what shorter runs had left of SweepOptions::budget
-  bool replaced_other_settings{};  ///< the folder had results of other settings, which are gone
+  bool replaced_other_settings{};         ///< results of other settings or another model are gone
   std::optional<BreakingPoint> breaking_point{};
 };
 
