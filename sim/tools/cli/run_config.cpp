@@ -32,6 +32,7 @@
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/command_cost.h"
+#include "sim/tools/sweep/rerun_comparison.h"
 #include "sim/tools/sweep/shared_sweep.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
@@ -128,7 +129,7 @@ class ConfigRun {
     const std::optional<int> status = run_whole_sweep();
     if (!status || stored_sweep.empty() || changed || arguments_.json)
       return status.value_or(kGood);
-    const Comparison c = compare_sweep_folders(config_, stored_sweep, arguments_.out);
+    const Comparison c = compare_sweep_folders(stored_sweep, arguments_.out);
     human_readable_output_stream() << wrap_text(c.text, terminal_.width) << "\n";
     return *status == kGood && !c.same ? kRunFailed : *status;
   }

@@ -482,31 +482,4 @@ std::optional<StoredRunLength> run_length_of_stored_sweep(const std::string& fol
                          stored.at("budget").get<double>()};
 }
 
-Comparison compare_sweep_folders(const ConfigFile& config, const std::filesystem::path& earlier,
-                                 const std::filesystem::path& now) {
-  std::size_t same = 0;
-  std::size_t both = 0;
-  bool as_expected = true;
-  std::string first_difference;
-  for (std::size_t i = 0; i < config.points.size(); ++i) {
-    const std::string name = result_name(config, i);
-    if (!std::filesystem::exists(earlier / name) || !std::filesystem::exists(now / name)) continue;
-    const Comparison c = compare_metrics(read_result_file_json_member(earlier / name, "metrics"),
-                                         read_result_file_json_member(now / name, "metrics"));
-    ++both;
-    same += c.same ? 1 : 0;
-    if (c.same) continue;
-    const int model = result_model_version(earlier / name).value_or(kModelVersion);
-    as_expected = as_expected && model != kModelVersion;
-    if (!first_difference.empty()) continue;
-    first_difference = fmt::format("; {}: {}", name, c.text);
-    if (model != kModelVersion) {
-      first_difference +=
-          fmt::format(" (it is from model version {}; this is version {})", model, kModelVersion);
-    }
-  }
-  return {as_expected, fmt::format("{} of {} results are the same as in {}{}", same, both,
-                                   earlier.string(), first_difference)};
-}
-
 }  // namespace shardsim

@@ -66,9 +66,4 @@ struct StoredRunLength {
 /// Nullopt if the sweep ran as configured.
 std::optional<StoredRunLength> run_length_of_stored_sweep(const std::string& folder);
 
-/// Compares the results of a sweep in two folders. Results of another model version are expected to
-/// differ: the text says so, and `same` stays true.
-Comparison compare_sweep_folders(const ConfigFile& config, const std::filesystem::path& earlier,
-                                 const std::filesystem::path& now);
-
 }  // namespace shardsim
