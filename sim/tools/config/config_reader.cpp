@@ -97,6 +97,7 @@ class ConfigReader {
         add_sweep_point(values, {{setting, value}});
     }
     fit_.finish(errors_.list);
+    record_columns_of_left_out_designs();
     if (config_.points.empty() && !errors_.list.empty()) return;
     warn_of_idle_planner_plugins(config_);
     reject_unused_lab_section(root);
@@ -204,6 +205,22 @@ class ConfigReader {
     for (const JsonValue& column : columns->elements) {
       const std::string setting = to_json_pointer(read_string_setting(column, kAt, errors_));
       if (known_.check(setting, column, kAt, errors_)) append_unique(config_.columns, setting);
+    }
+  }
+
+  void record_columns_of_left_out_designs() {
+    const std::vector<std::string> swept = config_.swept_settings();
+    for (const std::string& setting : fit_.settings_of_left_out_designs()) {
+      if (!unrecorded_.contains(setting) && std::ranges::count(swept, setting) == 0)
+        resolution_->left_out_columns.push_back(setting);
+    }
+  }
+
+  void record_operations(const Point& point, const Scenario& scenario) {
+    if (value_at(point.config, "/workload/trace") != nullptr) return;
+    for (const Operation& o : scenario.operations()) {
+      if (scenario.workload().may_have(o.name))
+        resolution_->operations[point.values].emplace_back(o.name);
     }
   }
 
@@ -406,6 +423,7 @@ class ConfigReader {
     }
     has_study_ = has_study_ || scenario.study() != nullptr;
     if (names_metrics_) metrics_.add(scenario);
+    record_operations(point, scenario);
     const auto process =
         std::ranges::find(report.values, "/workload/arrivals/process", &ResolvedValue::pointer);
     const Point first{

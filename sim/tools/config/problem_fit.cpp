@@ -126,7 +126,9 @@ bool ProblemFit::admit_design(const JsonValue& point, const SweepValues& values,
                                product->name, usual->text)],
       '"' + design->text + '"');
   runs_unavailable_ = is_selected;
-  return is_selected;
+  if (is_selected) return true;
+  for (const auto& value : values) append_unique(left_out_settings_, value.first);
+  return false;
 }
 
 void ProblemFit::fit_to_data_model(Point& point, ReadScenario& read, bool is_selected) {
@@ -270,7 +272,9 @@ void ProblemFit::finish(std::vector<Problem>& errors) {
   std::vector<std::string>& lines = config_.notes.lines;
   if (!unserved_designs_.empty() && !runs_unavailable_ && errors.empty()) {
     std::erase_if(config_.points, [&](const Point& p) {
-      return unserved_designs_.contains(without_challenge(p.values));
+      if (!unserved_designs_.contains(without_challenge(p.values))) return false;
+      for (const auto& value : p.values) append_unique(left_out_settings_, value.first);
+      return true;
     });
     if (!config_.points.empty()) config_.first = std::make_shared<Scenario>(config_.scenario(0));
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,10 @@ struct Resolution {
   /// The challenges that state a rate or the devices, which takes precedence over a search's rate.
   std::vector<std::string> challenges_with_own_load{};
   std::vector<std::string> last_columns{};  ///< see DesignedSweep
+  /// The swept settings that only the designs have which the product or a shard list rules out.
+  std::vector<std::string> left_out_columns{};
+  /// By point, the operations of its mix and its extra requests; none for a trace.
+  std::map<Selection, std::vector<std::string>> operations{};
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in

@@ -14,6 +14,7 @@
 #include "sim/config/quantities.h"
 #include "sim/config/renamed.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/records/csv_text.h"
 #include "sim/scenario/version.h"
@@ -79,15 +80,48 @@ void append_missing_names(std::vector<std::string>& list, const std::vector<std:
   for (const std::string& name : names) append_unique(list, name);
 }
 
-/// Appends the main metrics of each point. A seed may lack a rare operation, so a point's are
-/// sorted.
-void append_main_metrics(std::vector<std::string>& metrics, std::span<const RunRecord> runs) {
-  for (const PointRuns& point : group_by_point(runs)) {
-    std::set<std::string> names;
-    for (const RunRecord* run : point.runs)
-      std::ranges::move(metrics_listed_in_index_csv(*run), std::inserter(names, names.end()));
-    append_missing_names(metrics, {names.begin(), names.end()});
+/// The metric paths of the operations that a point's workload declares.
+std::vector<std::string> declared_operations_of(const ConfigFile& config, const Point& point) {
+  std::vector<std::string> paths;
+  if (!config.resolution || !config.resolution->operations.contains(point.values)) return paths;
+  for (const std::string& name : config.resolution->operations.at(point.values))
+    paths.push_back("/metrics/ops/" + escape_pointer_segment(name));
+  return paths;
+}
+
+/// Appends the main metrics of each point, in alphabetical order. No verdict changes that order:
+/// a declared operation counts even if it has completed no request, and a cell that fails or is
+/// skipped counts with the metrics of the first that holds in its challenge.
+void append_main_metrics(std::vector<std::string>& metrics, const ConfigFile& config,
+                         std::span<const RunRecord> runs) {
+  const auto holds = [](const RunRecord& run) {
+    return run.metrics.challenge() != nullptr && run.metrics.challenge()->verdict.holds();
+  };
+  std::map<std::string, const RunRecord*> first_that_holds;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    if (holds(runs[i])) first_that_holds.try_emplace(config.points[i].challenge, &runs[i]);
   }
+  std::set<std::string> names;
+  const auto add = [&](const RunRecord& run) {
+    std::ranges::move(metrics_listed_in_index_csv(run), std::inserter(names, names.end()));
+  };
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const Point& point = config.points[i];
+    add(runs[i]);
+    if (!holds(runs[i]) && first_that_holds.contains(point.challenge))
+      add(*first_that_holds[point.challenge]);
+    if (point.replication + 1 < config.replications) continue;
+    for (const std::string& operation : declared_operations_of(config, point)) {
+      for (const char* ending : kMainOperationMetrics) names.insert(operation + ending);
+    }
+    append_missing_names(metrics, {names.begin(), names.end()});
+    names.clear();
+  }
+}
+
+/// Their columns were released before those designs were left out, and end each row.
+std::vector<std::string> settings_of_left_out_designs(const ConfigFile& config) {
+  return config.resolution ? config.resolution->left_out_columns : std::vector<std::string>{};
 }
 
 bool has_any_value(std::span<const RunRecord> runs, const std::string& metric) {
@@ -239,7 +273,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   std::vector<std::string> metrics;
   for (const std::string& column : config.show) append_unique(metrics, column_metric(column));
   append_missing_names(metrics, config.expected_metrics);
-  append_main_metrics(metrics, sweep.runs);
+  append_main_metrics(metrics, config, sweep.runs);
   append_displayed_imbalance(metrics, sweep.runs);
   std::vector<std::string> last;
   for (const std::string& column : further_metrics) {
@@ -271,6 +305,8 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   for (const std::string& m : last) row.push_back(dotted_name(m));
   for (const std::string& s : last_settings) row.push_back(dotted_name(s));
   if (config.notes.is_quick) row.emplace_back("screened");
+  const std::vector<std::string> left_out = settings_of_left_out_designs(config);
+  for (const std::string& s : left_out) row.push_back(dotted_name(s));
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const Point& p = config.points[i];
@@ -288,6 +324,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
     for (const std::string& m : last) row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
     for (const std::string& s : last_settings) row.push_back(csv_setting_value(config, p, s));
     if (config.notes.is_quick) row.emplace_back(run.is_screened ? "true" : "false");
+    for (const std::string& s : left_out) row.push_back(csv_setting_value(config, p, s));
     text += csv_line(row);
   }
   return text;
@@ -313,16 +350,21 @@ std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked) {
     others.push_back(slo_metric(part));
   append_missing_names(others, ranking_metrics());
   for (const Harm& harm : harms()) others.push_back(harm.metric);
+  const auto has_no_value = [&](const std::string& metric) { return !has_any_value(runs, metric); };
+  std::erase_if(others, has_no_value);
+  append_missing_names(metrics, std::exchange(others, {}));
   std::vector<std::string> operations = operations_by_frequency(ranked.ranking);
+  for (const Point& point : config.points)
+    append_missing_names(operations, declared_operations_of(config, point));
   std::ranges::sort(operations);
   for (const std::string& operation : operations) {
-    others.push_back(operation + "/partitions_touched");
+    append_unique(metrics, operation + "/partitions_touched");
     if (ranked.ranking.error_metric != kErrorRate)
-      others.push_back(operation + "/latency_us/never_fraction");
+      append_unique(metrics, operation + "/latency_us/never_fraction");
   }
   others.emplace_back(kPeakUtilization);
   append_missing_names(others, challenge_columns());
-  std::erase_if(others, [&](const std::string& metric) { return !has_any_value(runs, metric); });
+  std::erase_if(others, has_no_value);
   append_missing_names(metrics, others);
   return metrics;
 }
@@ -330,7 +372,7 @@ std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked) {
 std::string per_design_csv(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> metrics = leading_metrics_of_points_csv(ranked);
-  append_main_metrics(metrics, ranked.sweep.runs);
+  append_main_metrics(metrics, ranked.config, ranked.sweep.runs);
   append_displayed_imbalance(metrics, ranked.sweep.runs);
   // A study's main metric, peak CPU and challenges follow `outcome`, which was released as the last
   // column.
@@ -366,6 +408,8 @@ std::string per_design_csv(const RankedSweep& ranked) {
     row.push_back(dotted_name(std::string{column.setting}));
   for (const std::string& s : last_settings) row.push_back(dotted_name(s));
   if (ranked.config.notes.is_quick) row.emplace_back("screened");
+  const std::vector<std::string> left_out = settings_of_left_out_designs(ranked.config);
+  for (const std::string& s : left_out) row.push_back(dotted_name(s));
   const std::vector<std::string> outcomes = design_outcomes(ranking);
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < ranking.points.size(); ++i) {
@@ -387,6 +431,8 @@ std::string per_design_csv(const RankedSweep& ranked) {
       row.push_back(csv_setting_value(ranked.config, *points[i], s));
     if (ranked.config.notes.is_quick)
       row.emplace_back(std::ranges::any_of(p.runs, &RunRecord::is_screened) ? "true" : "false");
+    for (const std::string& s : left_out)
+      row.push_back(csv_setting_value(ranked.config, *points[i], s));
     text += csv_line(row);
   }
   return text;

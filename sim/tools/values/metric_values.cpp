@@ -43,6 +43,11 @@ std::vector<MetricName> declared_metrics_where(bool (*is_wanted)(const MetricNam
   return found;
 }
 
+bool is_main_operation_metric(std::string_view metric) {
+  return std::ranges::any_of(kMainOperationMetrics,
+                             [&](const char* ending) { return metric.ends_with(ending); });
+}
+
 BusiestPart most_utilized_resource(const MetricValues& run,
                                    bool (*counts)(const ResourceDescription&)) {
   BusiestPart most{.busy = -1};
@@ -195,12 +200,8 @@ std::vector<std::string> main_metrics(const Numbers& numbers) {
     if (std::isnan(value)) continue;
     const std::size_t end = name.find('/', 13);
     const auto offered = numbers.find(name.substr(0, end) + "/offered");
-    const bool operation =
-        name.starts_with("/metrics/ops/") && offered != numbers.end() && offered->second > 0 &&
-        (name.ends_with("/completed") || name.ends_with("/failed/total") ||
-         name.ends_with("/throughput_per_s") || name.ends_with("/latency_us/completed/mean") ||
-         name.ends_with("/latency_us/p50") || name.ends_with("/latency_us/p99") ||
-         name.ends_with("/latency_us/p999"));
+    const bool operation = name.starts_with("/metrics/ops/") && offered != numbers.end() &&
+                           offered->second > 0 && is_main_operation_metric(name);
     const bool balance =
         (name.starts_with("/metrics/hotspot/node/") ||
          name.starts_with("/metrics/hotspot/partition/") ||

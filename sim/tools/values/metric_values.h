@@ -83,6 +83,11 @@ class MetricValues {
 /// Whether kImbalance, which all output shows, differs from kImbalanceOfAllNodes.
 bool imbalance_omits_idle_nodes(const MetricValues& run);
 
+/// The endings of an operation's main metrics.
+inline constexpr std::array kMainOperationMetrics{
+    "/completed",      "/failed/total",   "/throughput_per_s", "/latency_us/completed/mean",
+    "/latency_us/p50", "/latency_us/p99", "/latency_us/p999"};
+
 /// The metrics of a run that `index.csv` and `summary.json` list.
 std::vector<std::string> main_metrics(const Numbers& numbers);
 
