@@ -83,13 +83,17 @@ std::string selected_sweep_point_label(const Selection& selected_by, const Selec
 
 /// Checks an expectation at all its points and returns the verdict with the smallest margin
 /// relative to the bound. A NaN margin is the worst.
-Verdict check_expectation(const Expectation& e, std::span<const PointRuns> points, double alpha) {
+/// Adds the points that fail it to `failing`, unless that is null.
+Verdict check_expectation(const Expectation& e, std::span<const PointRuns> points, double alpha,
+                          std::vector<Selection>* failing = nullptr) {
   const std::string subject = metric_prose_name(e.metric) + " is ";
   const std::string unit_note = e.assumed.empty() ? "" : "; " + e.assumed;
   Verdict worst{e.metric, subject + "unknown: none of its points has a result", false, NAN, NAN};
   std::optional<double> min_margin;
+  const PointRuns* checked = nullptr;
   const auto keep_if_worse = [&](std::string text, const Estimate& measured, double bound,
                                  double margin, bool is_ratio) {
+    if (failing != nullptr && !(margin >= 0)) failing->push_back(checked->values);
     const double relative =
         std::isnan(margin) ? -HUGE_VAL : margin / std::max(std::abs(bound), 1e-300);
     if (min_margin && (std::isnan(margin) || relative >= *min_margin)) return;
@@ -112,6 +116,7 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> point
   for (const PointRuns& point : points) selections.push_back(point.values);
   for (const PointRuns& point : points) {
     if (!selection_matches_sweep_point(e.of, point.values)) continue;
+    checked = &point;
     const Series series = point.series(e.metric);
     const Estimate mean = mean_of(series, alpha);
     const std::string where = selected_sweep_point_label(e.of, point.values);
@@ -209,6 +214,13 @@ std::vector<Verdict> check_expectations(std::span<const Expectation> expectation
   }
   if (!errors.empty()) throw UsageError(errors);
   return verdicts;
+}
+
+std::vector<Selection> points_that_fail(const Expectation& expectation,
+                                        std::span<const RunRecord> runs, double alpha) {
+  std::vector<Selection> failing;
+  check_expectation(expectation, group_by_point(runs), alpha, &failing);
+  return failing;
 }
 
 nlohmann::ordered_json verdict_json(const Verdict& verdict) {

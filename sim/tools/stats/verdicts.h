@@ -39,4 +39,8 @@ std::vector<std::string> verdict_lines(std::span<const Verdict> verdicts);
 std::vector<std::string> unmatched_expectation_errors(std::span<const Expectation> expectations,
                                                       std::span<const Selection> points);
 
+/// The points at which an expectation fails.
+std::vector<Selection> points_that_fail(const Expectation& expectation,
+                                        std::span<const RunRecord> runs, double alpha);
+
 }  // namespace shardsim

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <set>
 
+#include "sim/config/text.h"
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
@@ -93,9 +94,33 @@ std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
              : execute_challenge_runs(runner, config, runs, store, options.so_far);
 }
 
+/// An expectation without a design covers all that the config inherits, also those that a release
+/// has added since. Empty unless such a design fails it.
+std::string how_to_remove_inherited_designs(const ConfigFile& config, const SweepResult& sweep,
+                                            const Expectation& expectation) {
+  if (selected_value(expectation.of, kPointName) != nullptr) return {};
+  std::vector<std::string> names;
+  for (const Selection& values : points_that_fail(expectation, sweep.runs, sweep.alpha)) {
+    const JsonValue* name =
+        std::ranges::find(config.points, values, &Point::values)->config.find("name");
+    if (name != nullptr && name->layer < 0 &&
+        std::ranges::count(config.notes.by_simplicity, name->text) > 0)
+      append_unique(names, compact_json_text(*name));
+  }
+  if (names.empty()) return {};
+  return fmt::format(
+      R"(; the config inherits {}, which this line removes: "designs": {{ {}: null }})",
+      join_with_and(names), fmt::join(names, ": null, "));
+}
+
 void check_expectations_and_write_summary(const ConfigFile& config, SweepResult& sweep,
                                           const SweepOptions& options, ResultFolder& folder) {
   sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
+  for (std::size_t i = 0; i < sweep.verdicts.size(); ++i) {
+    if (!sweep.verdicts[i].passed)
+      sweep.verdicts[i].text +=
+          how_to_remove_inherited_designs(config, sweep, config.expectations[i]);
+  }
   try {
     const RankedSweep ranked{config, sweep, to_warnings(options.doubts)};
     folder.finish(index_csv(config, sweep, assessed_csv_metrics(ranked)), per_design_csv(ranked),
