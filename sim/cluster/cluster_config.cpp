@@ -136,6 +136,7 @@ void NodeClassConfig::describe(Fields& f) {
   f.field("weight", weight, "As in /cluster/node.", {0, 1e6, true});
   f.field("speed", speed, "Relative CPU speed: service times are divided by it.", {0, 1e6, true});
   f.field("disk", disk, "Size of the disk; 0: as in /cluster/node/disk/size.");
+  f.plausible_from(Bytes{100'000'000});
 }
 
 void LinkConfig::describe(Fields& f) {

@@ -99,6 +99,7 @@ void StorageConfig::describe(Fields& f) {
   f.field("memory", memory,
           "Size of the LRU record cache; evicted records are read from disk. With Redis or "
           "memcached, the limit on a node's data. 0: all records fit.");
+  f.plausible_from(Bytes{10'000'000});
   bool has_size = false;
   f.optional_object(
       "disk", has_disk,
@@ -107,6 +108,7 @@ void StorageConfig::describe(Fields& f) {
         disk.field("size", disk_size,
                    "Space for the node's data; a design that needs more fails. Compaction and "
                    "snapshots need further space. 0: unlimited.");
+        disk.plausible_from(Bytes{100'000'000});
         has_size = disk_size.count > 0 || disk.sets("size");
         disk.field("read", read, "Latency of one disk read: a record, or 128 KiB of a scan.");
         disk.field("places", places, "Queue depth: concurrent disk reads; further reads wait.",

@@ -24,6 +24,7 @@ void flatten_settings_tree(const std::vector<OutlineNode>& nodes, const std::str
   for (const OutlineNode& n : nodes) {
     const std::string at = prefix + "/" + n.name;
     FieldRow row{at, n.type, n.value ? compact_json_text(*n.value) : "", n.range, n.meaning};
+    row.min_plausible = n.min_plausible;
     switch (n.kind) {
       case Kind::object:
         rows.push_back(row);

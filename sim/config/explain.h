@@ -22,6 +22,7 @@ struct FieldRow {
   /// Allowed enum values, each with its description.
   std::vector<std::pair<std::string, std::string>> options{};
   std::string alternative{};  ///< in a Fields::families() list: the kind of entry that has it
+  Bytes min_plausible{};      ///< see Fields::plausible_from()
 };
 
 /// Lists every setting that `describe` declares. Settings of a Fields::keyed_family() are nested

@@ -309,6 +309,10 @@ class Fields : public Objections {
   virtual void role(SettingRole /*role*/, std::initializer_list<std::string_view> /*field_names*/) {
   }
 
+  /// Declares the smallest plausible value of the size that was just declared. A smaller number
+  /// without a unit gets a warning, unless it is 0.
+  virtual void plausible_from(Bytes /*min*/) {}
+
   /// Reports that the field, such as a preset or a file, gives a value to the setting at a JSON
   /// pointer. If the config sets the field, a built-in problem's value for that setting yields.
   virtual void supplies(std::string_view field_name, std::string_view setting_pointer) {

@@ -20,6 +20,7 @@ class SettingsTreeBuilder final : public Fields {
   void role(SettingRole role, std::initializer_list<std::string_view> field_names) override {
     for (const std::string_view name : field_names) roles_.emplace_back(name, role);
   }
+  void plausible_from(Bytes min) override { nodes_.back().min_plausible = min; }
   void field(std::string_view setting_name, bool& value, std::string_view help_text) override {
     add_setting_node(setting_name, Kind::boolean, "true or false", help_text).value =
         JsonValue::of_bool(value);

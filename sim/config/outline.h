@@ -64,6 +64,7 @@ struct OutlineNode {
   std::vector<std::vector<OutlineNode>> members{};
   /// What Fields::role() declared for the fields of an object.
   std::vector<std::pair<std::string, SettingRole>> roles{};
+  Bytes min_plausible{};  ///< see Fields::plausible_from()
 };
 
 /// The full tree of settings, including the fields of every alternative. Selects each alternative

@@ -127,7 +127,9 @@ Problem size_too_large_error(const JsonValue& json_value) {
 Parsed<Amount> parse_number_and_unit(const JsonValue& json_value, std::string_view text,
                                      const Units& units, bool unit_is_optional,
                                      std::string_view expected_type) {
-  const auto compound = &units == &kTimes ? compound_duration_in_last_unit(text) : std::nullopt;
+  const auto compound = &units == &kTimes   ? compound_duration_in_last_unit(text)
+                        : &units == &kSizes ? product_of_count_and_size(text)
+                                            : std::nullopt;
   const std::string all = compound.value_or(without_thousands_separators(text));
   text = all;
   const auto number = json_value.is_number() || json_value.is_string()
@@ -342,6 +344,7 @@ const Unit* find_unit(const Units& units, std::string_view name) {
 
 const Unit* suggested_unit(const Units& units, std::string_view name) {
   if (name.empty()) return nullptr;
+  if (&units == &kTimes && name == "M") return unit_of_spelling(units, "months");
   const auto at = std::ranges::find_if(
       units.all, [&](const Unit& u) { return equal_ignoring_case(u.name, name); });
   if (at != units.all.end()) return &*at;
@@ -422,6 +425,11 @@ Parsed<Bytes> parse_bytes(const JsonValue& json_value) {
 }
 
 Parsed<Bytes> parse_bytes_per_second(const JsonValue& json_value) {
+  constexpr Bytes kUnlimited{1'000'000'000'000'000};  // far above any disk or network
+  const std::string& text = json_value.text;
+  if (equal_ignoring_case(text, "unlimited")) return {.value = kUnlimited};
+  if (text.ends_with("Bps"))
+    return parse_bytes(JsonValue::of_string(text.substr(0, text.size() - 2)));
   const RateParts parts = split_rate_text(json_value.text);
   if (parts.per_s == 1 && parts.amount.ends_with('B'))
     return parse_bytes(JsonValue::of_string(std::string{parts.amount}));

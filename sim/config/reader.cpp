@@ -146,8 +146,12 @@ class JsonSettingsReader final : public Fields {
   }
   void size_per_second(std::string_view setting_name, Bytes& value, std::string_view /*help_text*/,
                        Range<Bytes> range) override {
+    const std::size_t errors = report_.errors.size();
     read_quantity(setting_name, value, &parse_bytes_per_second, range,
                   [](Bytes x) { return text_of(x); });
+    if (report_.errors.size() == errors) return;
+    std::string& instead = report_.errors.back().instead;
+    if (!instead.ends_with('?')) instead = R"(a rate above 0, such as "25MB/s", or "unlimited")";
   }
   void field(std::string_view setting_name, Rate& value, std::string_view /*help_text*/,
              Range<Rate> range) override {

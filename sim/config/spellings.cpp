@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "sim/config/json_value.h"
 #include "sim/config/text.h"
 
 namespace shardsim {
@@ -38,6 +39,8 @@ constexpr auto kOtherUnitNames = std::to_array<std::pair<std::string_view, std::
     {"Mbit/s", "mbps mbit"},
     {"Gbit/s", "gbps gbit"},
 });
+
+constexpr Unit kMonth{"months", 30 * 86'400'000'000'000};
 
 bool has_two_meanings(const Units& units, std::string_view name) {
   if (&units == &kTimes) return name == "M";
@@ -80,6 +83,7 @@ const Unit* unit_of_spelling(const Units& units, std::string_view name) {
   }
   const std::string word = lower_case(name);
   if (&units == &kSizes && is_listed(word, "byte bytes")) return find_unit(units, "B");
+  if (&units == &kTimes && is_listed(word, "mo month months")) return &kMonth;
   for (const auto& [unit, others] : kOtherUnitNames) {
     if (is_listed(word, others)) return find_unit(units, unit);
   }
@@ -127,6 +131,28 @@ std::optional<std::string> compound_duration_in_last_unit(std::string_view text)
   }
   if (parts < 2) return {};
   return fmt::format("{}{}", count, last->name);
+}
+
+std::optional<std::string> product_of_count_and_size(std::string_view text) {
+  constexpr std::size_t kMaxDigits = 3;
+  const std::string count{leading_digits(text)};
+  const std::string_view rest = trimmed(text.substr(count.size()));
+  if (count.empty() || count.size() > kMaxDigits || count[0] == '0' || rest.rfind('x') != 0 ||
+      is_digit(rest.back()))
+    return {};
+  const std::optional<double> each =
+      parse_byte_count(JsonValue::of_string(std::string{trimmed(rest.substr(1))})).value;
+  if (!each) return {};
+  return fmt::format("{:.0f}B", std::stoi(count) * *each);
+}
+
+std::string_view without_currency_and_month(std::string_view price) {
+  remove_last_word(price, "/month /mo");
+  remove_last_word(price, "$ € £ usd eur gbp");
+  for (const std::string_view sign : {"$", "€", "£"}) {
+    if (price.starts_with(sign)) return trimmed(price.substr(sign.size()));
+  }
+  return price;
 }
 
 }  // namespace shardsim

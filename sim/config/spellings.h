@@ -30,4 +30,10 @@ RateParts split_rate_text(std::string_view text);
 /// "156min" for "2h 36m"; nullopt unless the text has several whole parts with descending units.
 std::optional<std::string> compound_duration_in_last_unit(std::string_view text);
 
+/// "3800000000000B" for "2x1.9TB"; nullopt unless the text is a count times a size.
+std::optional<std::string> product_of_count_and_size(std::string_view text);
+
+/// "900" for "$900" or "900 EUR/month".
+std::string_view without_currency_and_month(std::string_view price);
+
 }  // namespace shardsim

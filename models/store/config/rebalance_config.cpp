@@ -127,15 +127,18 @@ std::string_view RebalanceConfig::balance_metric_name() const {
 }
 
 void RebalanceConfig::describe(Fields& settings) {
+  constexpr Bytes kMinPlausibleThrottle{100'000};
   settings.size_per_second(
       "throttle", throttle,
       "Max bytes per second that each node sends to rebalance or rebuild, for all tables together. "
-      "\"4MB/s/core\" follows /cluster/node/cores.",
+      "\"4MB/s/core\" follows /cluster/node/cores, and \"unlimited\" is 1PB/s.",
       {Bytes{1}, Bytes{INT64_MAX}});
+  settings.plausible_from(kMinPlausibleThrottle);
   settings.size_per_second("receive_throttle", receive_throttle,
                            "Max bytes per second that each node receives likewise; 0: no limit; "
                            "\"same\": as ./throttle.",
                            {Bytes{0}, Bytes{INT64_MAX}});
+  settings.plausible_from(kMinPlausibleThrottle);
   settings.field("batch", batch,
                  "Records per call of a tool that waits for each call, as redis-cli does. A call "
                  "takes two round trips within a zone and one to the new node. 0: no such tool.");

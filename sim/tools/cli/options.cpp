@@ -13,6 +13,7 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/missing_units.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/output/terminal.h"
 #include "sim/tools/runs/result_folder.h"
@@ -194,6 +195,9 @@ void print_settings_without_effect(const Terminal& terminal, const ConfigFile& c
   for (const Problem& p : config.without_effect) {
     if (!quiet || p.place.starts_with("--")) print_problem(terminal, Problem::Kind::warning, p);
   }
+  if (!quiet) return;  // the output has these among its warnings
+  for (const Problem& p : missing_unit_warnings(config))
+    print_problem(terminal, Problem::Kind::warning, p);
 }
 
 void print_caveats_beside_tables(const Terminal& terminal, const Document& caveats,

@@ -25,6 +25,7 @@
 #include "sim/tools/config/listed_defaults.h"
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/merged_config.h"
+#include "sim/tools/config/missing_units.h"
 #include "sim/tools/config/pinned_designs.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/point_selection.h"
@@ -132,6 +133,14 @@ class ConfigReader {
       config_.without_effect.push_back(warning);
   }
 
+  /// One warning per setting suffices.
+  void warn_of_units(const std::vector<Problem>& warnings) {
+    for (const Problem& p : warnings) {
+      if (std::ranges::count(resolution_->unit_warnings, p.setting, &Problem::setting) == 0)
+        resolution_->unit_warnings.push_back(p);
+    }
+  }
+
   void warn_unless_swept(const JsonValue& value, const char* setting, const std::string& why) {
     if (config_.swept || is_inherited(value)) return;
     config_.without_effect.push_back({Problem::Kind::warning, setting,
@@ -178,7 +187,10 @@ class ConfigReader {
       challenges_.push_back(std::move(*stored));
     selector.choose_design(top);
     check_run_count(top);
-    if (top.sweep != nullptr) read_columns(top.sweep->find("columns"));
+    if (top.sweep != nullptr) {
+      read_columns(top.sweep->find("columns"));
+      warn_of_units(unit_on_last_value_warnings(*top.sweep, config_.file));
+    }
     DesignedSweep sweep = apply_designs(sweep_points(top.sweep, config_.file, errors_.list), top,
                                         root, config_.columns, known_, errors_);
     unrecorded_ = std::move(sweep.unrecorded);
@@ -311,6 +323,7 @@ class ConfigReader {
       const JsonValue* now = is_as_written ? &swept.second : value_at(given.config, swept.first);
       if (now != nullptr) selection.emplace_back(swept.first, compact_json_text(*now));
     }
+    warn_of_units(implausible_size_warnings(given.config, known_.rows(), config_.file));
     resolver_.apply_trial(given, options_.trial);
     JsonValue config = resolver_.expand(given);
     if (config_.first == nullptr) resolution_->first = given;
@@ -366,6 +379,7 @@ class ConfigReader {
       return add_point(std::move(plain), given_settings_json(given.config, swept),
                        given.overridden);
     for (const NamedChallenge& challenge : challenges) {
+      warn_of_units(challenge.unit_warnings);
       const std::size_t earlier_errors = errors_.list.size();
       JsonValue own = given.config;
       write_challenge_section(own, challenge, slo_);

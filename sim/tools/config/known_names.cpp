@@ -117,6 +117,11 @@ void KnownSettings::respell(JsonValue& value, const std::string& pointer) const 
     respell(member, pointer + "/" + escape_pointer_segment(name));
   for (JsonValue& element : value.elements) respell(element, pointer + "/0");
   if (!value.is_string() || value.text.empty()) return;
+  if (is_within(pointer, "/cluster/prices")) {
+    if (const std::string amount{without_currency_and_month(value.text)};
+        parse_real(JsonValue::of_string(amount)).value)
+      value.text = amount;
+  }
   const std::optional<double> ratio = value.text.ends_with('%') || value.text.ends_with('x')
                                           ? parse_real(value).value
                                           : std::nullopt;

@@ -29,6 +29,7 @@ class KnownSettings {
              const ConfigErrors& errors) const;
   /// The names directly below the root of a config, such as "cluster".
   std::vector<std::string> top_names() const;
+  const std::vector<FieldRow>& rows() const { return settings_; }
   /// "; did you mean …?" for a pointer that names no setting; empty if no setting is similar.
   std::string hint(const std::string& unknown_setting_pointer) const {
     return hints_.hint_for_unknown_key(unknown_setting_pointer);

@@ -29,6 +29,7 @@ struct Resolution {
   std::vector<std::string> left_out_columns{};
   /// By point, the operations of its mix and its extra requests; none for a trace.
   std::map<Selection, std::vector<std::string>> operations{};
+  std::vector<Problem> unit_warnings{};  ///< on values that probably lack their unit
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in

@@ -29,6 +29,7 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"disk", "/cluster/node/disk/size"},
     {"disk.read", "/cluster/node/disk/read"},
     {"disk.places", "/cluster/node/disk/places"},
+    {"database", "/cluster/node/database"},
     {"price", "/cluster/prices/node"},
     {"zones", "/cluster/topology/zones"},
     {"zones", "/lab/zones", "lab"},

@@ -283,10 +283,16 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
         {"LOCAL_ONE", "wait for one replica in the client's region"},
         {"LOCAL_QUORUM", "wait for a majority of the replicas in the client's region"},
         {"EACH_QUORUM", "wait for a majority of the replicas in every region"}}},
-      {kDataSizeSetting, "size", "", "",
+      {kDataSizeSetting,
+       "size",
+       "",
+       "",
        "Size of the base records with their replicas, such as \"4TB\"; a design's indexes, copies "
        "and timelines come on top. Sets keys.count in kv_store and video, and history.size where "
-       "records accumulate."},
+       "records accumulate.",
+       {},
+       "",
+       /*min_plausible=*/Bytes{100'000'000}},
       {kShardCountSetting, "whole number", "", "",
        "Number of shards. Sets nodes to this number x the replication factor. Each shard is a "
        "replica set only if /store/replication/replica_sets is \"dedicated\"."},

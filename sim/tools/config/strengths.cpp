@@ -11,8 +11,10 @@
 #include "sim/config/text.h"
 #include "sim/config/value_origin.h"
 #include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/missing_units.h"
 #include "sim/tools/config/point_selection.h"
 #include "sim/tools/config/short_names.h"
+#include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -75,6 +77,7 @@ class StrengthSetter {
     }
     const JsonValue origin = stated != nullptr ? *stated : *target;
     ChallengeStrength strength = stated != nullptr ? convert(*stated, *given) : *given;
+    if (stated != nullptr) warn_of_ambiguous_unit(*stated, strength);
     if (stated == nullptr && declared_.max_write_factor > 0 && is_share_of_rate() &&
         origin_of(origin) <= origin_of(declared_.setting)) {
       constexpr double kRounding = 1 + 1e-6;
@@ -126,7 +129,7 @@ class StrengthSetter {
     if (value.text.ends_with('%')) {
       strength.unit = StrengthUnit::share;
     } else if (setting_.ends_with("/rate") || value.text.find('/') != value.text.npos ||
-               (setting_.ends_with("/share") && !value.is_number() && rate)) {
+               (setting_.ends_with("/share") && std::isnan(bare_number_of(value)) && rate)) {
       strength.unit = StrengthUnit::per_s;
     } else {
       strength.unit = setting_.ends_with("/share") || (strength.value > 0 && strength.value < 1)
@@ -136,14 +139,37 @@ class StrengthSetter {
     return strength;
   }
 
+  /// Nullopt if the number may be a percentage or a factor, or if the keys are unknown.
+  std::optional<ChallengeStrength> as_share_of_keys(ChallengeStrength count,
+                                                    const JsonValue& stated) const {
+    const JsonValue* keys = value_at(load_.config, kKeyCountTarget);
+    if (keys == nullptr || bare_number_of(stated) <= 100 || !parse_count(stated).value) return {};
+    count.value /= parse_real(*keys).value.value_or(NAN);
+    count.unit = StrengthUnit::share;
+    return count.value <= 1 ? std::optional{count} : std::nullopt;
+  }
+
+  void warn_of_ambiguous_unit(const JsonValue& stated, const ChallengeStrength& strength) {
+    const auto warn = [&](std::string what, std::string instead) {
+      challenge_.unit_warnings.push_back(
+          {Problem::Kind::warning, fmt::format("{}/{}", kStrengthsSetting, declared_.name),
+           std::move(what), std::move(instead), value_origin_text(stated, errors_.file)});
+    };
+    if (strength.unit == StrengthUnit::share && strength.value > 1 && bare_number_of(stated) > 1)
+      warn(fmt::format("{} has no unit, so it means {}", stated.text, strength.value_text()),
+           fmt::format("write {0}%, or {0}x if that is intended", stated.text));
+    if (stated.text.ends_with('x') && strength.unit == StrengthUnit::number &&
+        (setting_.ends_with("/add_nodes") || setting_.ends_with("/remove_random")))
+      warn(fmt::format("{} means {} nodes, not a factor", stated.text, strength.value_text()),
+           "write a count or a share; a join of 100% doubles the cluster");
+  }
+
   /// Converts between a rate and a share of the normal one.
   ChallengeStrength convert(const JsonValue& stated, const ChallengeStrength& given) const {
     std::optional<ChallengeStrength> strength = read(stated);
-    // "25" may mean 25% or 25 times.
-    if (strength && given.unit == StrengthUnit::share && given.value < 1 && strength->value > 1 &&
-        strength->unit != StrengthUnit::per_s && !stated.text.ends_with('%') &&
-        (setting_.ends_with("/share") || setting_.ends_with("/most")))
-      strength.reset();
+    if (strength && is_share_of_keys(setting_) && strength->unit == StrengthUnit::number &&
+        strength->value > 1)
+      strength = as_share_of_keys(*strength, stated);
     const bool is_rate = strength && strength->unit == StrengthUnit::per_s;
     if (strength && is_rate == (given.unit == StrengthUnit::per_s)) return *strength;
     if (!strength || !(is_rate ? is_share_of_rate() : load_.per_s > 0)) {

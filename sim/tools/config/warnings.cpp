@@ -14,6 +14,7 @@
 #include "sim/scenario/shared_pilot.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/key_sweep.h"
+#include "sim/tools/config/missing_units.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/values/shown_metric.h"
 
@@ -101,6 +102,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
   const auto chosen = all ? std::vector<bool>(points, true) : sample_sweep_points_to_check(points);
   const std::vector<std::string> decisive = decisive_metrics_of(config);
   DistinctWarnings warnings;
+  for (const Problem& p : missing_unit_warnings(config)) warnings.list.push_back({p});
   std::vector<Problem> errors;
   bool plugin_failed = false;  // another pilot run might wait for its timeout again
   Pilot of_design;

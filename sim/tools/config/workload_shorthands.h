@@ -2,6 +2,7 @@
 
 #include <array>
 #include <optional>
+#include <string_view>
 
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
@@ -34,6 +35,9 @@ inline constexpr const char* kTopFollowersTarget = "/feed/followers/most";
 inline constexpr const char* kFollowerExponentTarget = "/feed/followers/exponent";
 /// An ordinary setting, which also decides the exponent if the default does not allow its value.
 inline constexpr const char* kMeanFollowersSetting = "/feed/followers/mean";
+
+/// Whether a setting is a share of the workload's keys, for which users may know only the count.
+constexpr bool is_share_of_keys(std::string_view setting) { return setting == kTopFollowersTarget; }
 
 /// Declares these shorthands, inside their sections.
 void declare_workload_shorthands(Fields& settings);
