@@ -187,6 +187,27 @@ SweepValues settings_of_challenge(JsonValue challenge, const JsonValue& config,
   return settings_of_design(challenge, config);
 }
 
+std::string pointer_as_written(const JsonValue& config, const std::string& pointer) {
+  if (!pointer.starts_with("/designs/") && !pointer.starts_with("/challenges/")) return pointer;
+  const std::string entry = pointer.substr(0, pointer.find('/', pointer.find('/', 1) + 1));
+  const JsonValue* written = value_at(config, entry);
+  if (written == nullptr || entry == pointer) return pointer;
+  const std::string system = config.find("system") == nullptr ? "" : config.find("system")->text;
+  const auto full_name = [&](const std::string& name) {
+    return to_json_pointer(full_setting_name(name, system));
+  };
+  const std::string inner = full_name(pointer.substr(entry.size()));
+  for (const auto& [key, value] : written->members) {
+    if (!value.is_array() && !value.is_object()) continue;
+    const std::string own = full_name(key);
+    for (const std::string& setting : {inner, "/challenge" + inner}) {
+      if (setting != own && is_within(setting, own) && own != pointer_of_member("", key))
+        return pointer_of_member(entry, key) + setting.substr(own.size());
+    }
+  }
+  return pointer;
+}
+
 void drop_sections_already_on(SweepValues& values, const JsonValue& config) {
   std::erase_if(values, [&](const auto& v) {
     return v.second.is_object() && v.second.members.empty() && value_at(config, v.first) != nullptr;

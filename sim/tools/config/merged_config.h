@@ -39,6 +39,10 @@ SweepValues settings_of_design(const JsonValue& design, const JsonValue& config)
 /// A key of a challenge may also be a member of the section `challenge`.
 SweepValues settings_of_challenge(JsonValue challenge, const JsonValue& config,
                                   const KnownSettings& known);
+/// Where `config` has the value that a pointer into a design or challenge means. Such an entry may
+/// have a list under a dotted, short or merged name, whose other elements must stay.
+std::string pointer_as_written(const JsonValue& config, const std::string& pointer);
+
 /// replace_setting_value() for each of `changes`.
 void replace_setting_values(SweepValues& values, const SweepValues& changes);
 

@@ -7,6 +7,7 @@
 #include "sim/config/quantities.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/point_selection.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/strengths.h"
@@ -91,7 +92,7 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
       errors_.add(value, "/sweep", setting + " is no setting of one of the config's challenges");
       continue;
     }
-    set_value(written, setting, value);
+    set_value(written, pointer_as_written(written, setting), value);
     is_swept = true;
   }
   if (is_swept) {

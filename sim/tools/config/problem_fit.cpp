@@ -86,6 +86,37 @@ std::string why_cluster_cannot_face(const EventConfig& event, const Scenario& sc
   return {};
 }
 
+/// Empty unless a built-in design's `values` place the keys, although a shard list does.
+std::string why_shard_list_excludes(const JsonValue& point, const SweepValues& values) {
+  const auto places_keys = [](const auto& v) {
+    return v.second.is_assumed &&
+           (is_within(v.first, kPlacementOfDesign) || is_within(v.first, "/store/key_scheme"));
+  };
+  return value_at(point, "/store/shards") != nullptr && std::ranges::any_of(values, places_keys)
+             ? "the shard list sets the placement"
+             : "";
+}
+
+/// Empty if the product has the placement that a design's `values` choose.
+std::string why_product_lacks_placement(const JsonValue& point, const SweepValues& values) {
+  const JsonValue* name = point.find("product");
+  const DatabaseProduct* product = name == nullptr ? nullptr : find_product(name->text);
+  const auto sets_strategy = [](const auto& v) { return is_within(kStrategyOfDesign, v.first); };
+  if (product == nullptr || product->is_generic() || std::ranges::none_of(values, sets_strategy))
+    return {};
+  const JsonValue complete = with_product_defaults(point);
+  JsonValue unchanged = point;
+  take_setting_from_config(unchanged, kPlacementOfDesign);
+  unchanged = with_product_defaults(std::move(unchanged));
+  const JsonValue* own = value_at(complete, kStrategyOfDesign);
+  const JsonValue* usual = value_at(unchanged, kStrategyOfDesign);
+  if (own == nullptr || usual == nullptr || is_from_option(*own) || own->text == usual->text ||
+      is_listed(own->text, product->other_placements))
+    return {};
+  return fmt::format(R"({} has no such placement; designs that set none use "{}")", product->name,
+                     usual->text);
+}
+
 bool strikes_only_caches(const NamedChallenge& challenge) {
   const auto is_of_caches = [](const JsonValue& event) {
     return event.find("flush_caches") != nullptr || event.find("crash_caches") != nullptr;
@@ -106,25 +137,11 @@ bool states_nonzero_time(const JsonValue& value) {
 
 bool ProblemFit::admit_design(const JsonValue& point, const SweepValues& values, bool is_selected) {
   const JsonValue* design = find_swept_value(values, kPointName);
-  const JsonValue* name = point.find("product");
-  const DatabaseProduct* product = name == nullptr ? nullptr : find_product(name->text);
-  const auto sets_strategy = [](const auto& v) { return is_within(kStrategyOfDesign, v.first); };
-  if (config_.challenges.empty() || design == nullptr || product == nullptr ||
-      product->is_generic() || std::ranges::none_of(values, sets_strategy))
-    return true;
-  const JsonValue complete = with_product_defaults(point);
-  JsonValue unchanged = point;
-  take_setting_from_config(unchanged, kPlacementOfDesign);
-  unchanged = with_product_defaults(std::move(unchanged));
-  const JsonValue* own = value_at(complete, kStrategyOfDesign);
-  const JsonValue* usual = value_at(unchanged, kStrategyOfDesign);
-  if (own == nullptr || usual == nullptr || is_from_option(*own) || own->text == usual->text ||
-      is_listed(own->text, product->other_placements))
-    return true;
-  append_unique(
-      unavailable_[fmt::format(R"({} has no such placement; designs that set none use "{}")",
-                               product->name, usual->text)],
-      '"' + design->text + '"');
+  if (config_.challenges.empty() || design == nullptr) return true;
+  std::string reason = is_selected ? "" : why_shard_list_excludes(point, values);
+  if (reason.empty()) reason = why_product_lacks_placement(point, values);
+  if (reason.empty()) return true;
+  append_unique(unavailable_[reason], '"' + design->text + '"');
   runs_unavailable_ = is_selected;
   if (is_selected) return true;
   for (const auto& value : values) append_unique(left_out_settings_, value.first);

@@ -18,8 +18,8 @@ class ProblemFit {
   ProblemFit(ConfigFile& config, const std::vector<NamedChallenge>& challenges)
       : config_(config), challenges_(challenges) {}
 
-  /// False if the design's `values` choose a placement that the product lacks, unless the user has
-  /// selected the design. `point` is the config with these values.
+  /// False if the design's `values` choose a placement that the product or a shard list rules out,
+  /// unless the user has selected the design. `point` is the config with these values.
   bool admit_design(const JsonValue& point, const SweepValues& values, bool is_selected);
   /// Gives a built-in design the product's kind of global index. finish() leaves out a design whose
   /// requests the product can serve only by scanning the table, unless the user has selected it.

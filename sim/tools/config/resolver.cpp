@@ -52,7 +52,7 @@ StatedSettings SettingResolver::merge(JsonValue config, const SweepValues& optio
     }
     std::erase_if(load_options_, [&](const auto& v) { return is_within(v.first, option.first); });
     warn_of_idle_null_option(merged.config, pointer, value, warnings);
-    set(merged, pointer, value);
+    set(merged, value.is_null() ? pointer : pointer_as_written(merged.config, pointer), value);
   }
   drop_null_designs_and_challenges(merged.config);
   return merged;

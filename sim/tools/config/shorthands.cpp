@@ -204,7 +204,9 @@ class ReplicaShorthandExpander {
     // A count and a regional level exclude each other.
     std::string_view excluded = is_read ? kReadLevelSetting : kWriteLevelSetting;
     if (value.is_string()) std::swap(target, excluded);
-    if (!point_.displace(at, excluded)) return;
+    const bool asks_for_count =
+        point_.find(excluded) != nullptr && point_.find(excluded)->text == "count";
+    if (!asks_for_count && !point_.displace(at, excluded)) return;
     point_.expand(at, target, std::move(value));
   }
 

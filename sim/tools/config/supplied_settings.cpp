@@ -34,14 +34,17 @@ void append_facts_of_product(const JsonValue& config, const DatabaseProduct& pro
                              std::vector<SuppliedSetting>& supplied) {
   const JsonValue* throttle = value_at(config, kThrottleSetting);
   const bool has_stated_throttle = throttle != nullptr && !yields_to_suppliers(*throttle);
+  const auto has_fact = [&](std::string_view setting) {
+    return std::ranges::count(product.facts, setting, &ProductFact::setting) > 0;
+  };
   for (const ProductFact& fact : product.facts) {
-    const bool is_of_moves = is_within(fact.setting, "/store/rebalance") && !has_stated_throttle;
-    if (is_of_moves ||
+    if ((is_within(fact.setting, "/store/rebalance") && fact.setting != kReceiveThrottleSetting) ||
         (is_within(fact.setting, "/store/replication") && !fact.setting.ends_with("/replicas")))
       supplied.push_back({std::string{fact.setting}, "/product"});
-    if (is_of_moves && fact.setting == kThrottleSetting)
-      supplied.push_back({kReceiveThrottleSetting, "/product"});
   }
+  // A stated throttle applies to receivers too, unless the product throttles only senders.
+  if (has_fact(kReceiveThrottleSetting) ? !has_stated_throttle : has_fact(kThrottleSetting))
+    supplied.push_back({kReceiveThrottleSetting, "/product"});
 }
 
 std::vector<SuppliedSetting> settings_supplied_in(const JsonValue& config,
@@ -56,6 +59,12 @@ std::vector<SuppliedSetting> settings_supplied_in(const JsonValue& config,
   if (files.listed_topology() != nullptr && files.listed_data_bytes() > 0 &&
       value_at(config, kKeyCountTarget) != nullptr)
     supplied.push_back({kKeyCountTarget, "/store/shards"});
+  const JsonValue* scheme = value_at(config, "/store/replication/scheme");
+  if (files.listed_topology() != nullptr && files.lists_primaries_with_readable_backups() &&
+      scheme == nullptr && read.scenario.cluster.product->is_generic()) {
+    for (const char* of_leaderless : {kConsistencySetting, "/store/replication/replica_choice"})
+      supplied.push_back({of_leaderless, "/store/shards"});
+  }
   return supplied;
 }
 
