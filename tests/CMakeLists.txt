@@ -208,6 +208,11 @@ if(TARGET shardsim_cli)
   add_test(NAME random.RelationsHoldForMaxThroughput COMMAND ${relations} --searches 1 --adaptive 0 --seeds 0 12)
   add_test(NAME random.CellsAgreeWithLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/verdicts.py
                                                       $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6 7 8)
+  foreach(system kv_store time_series feed video analytics orders)
+    add_test(NAME released.FilesOnEachProduct.${system} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released/problem_files.py
+                                                                $<TARGET_FILE:shardsim_cli> ${system})
+    set_tests_properties(released.FilesOnEachProduct.${system} PROPERTIES LABELS "property;medium" TIMEOUT 900)
+  endforeach()
   foreach(topic checks stored_data real_costs strengths sizing shortcuts first_attempts)
     add_test(NAME problems.${topic} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/problems/${topic}.py $<TARGET_FILE:shardsim_cli>)
     set_tests_properties(problems.${topic} PROPERTIES LABELS "property;medium" TIMEOUT 900)

@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <map>
 #include <regex>
@@ -32,9 +31,6 @@ namespace {
 
 const std::filesystem::path kSource{kSourceDir};
 const std::filesystem::path kLists = kSource / "tests/released";
-/// The released commits, oldest first. A folder of that name holds the configs that changed later.
-constexpr std::array kReleases{"732291e",  "7c5b7a2",  "c4addbc",  "8abc132", "2cbf60eb",
-                               "ebdfeffc", "ad73d66d", "792d08a5", "3dd73272"};
 
 std::vector<std::string> lines_of_file(const std::filesystem::path& file) {
   std::vector<std::string> lines;
@@ -119,10 +115,12 @@ TEST(ReleasedLists, ListCommandStillPrintsEveryReleasedName) {
 }
 
 TEST(ReleasedConfigs, AreAccepted) {
+  // The oldest comes first. A folder of its name holds the configs that changed later.
+  const std::vector<std::string> releases = lines_of_file(kLists / "releases.txt");
   for (const std::string& line : lines_of_file(kLists / "configs.txt")) {
     const auto [hash, path] = split_first_word(line);
     std::vector places{kSource / path};
-    for (const char* release : kReleases) places.push_back(kLists / release / path);
+    for (const std::string& release : releases) places.push_back(kLists / release / path);
     const auto text = std::ranges::find_if(places, [&](const std::filesystem::path& file) {
       std::error_code unknown;
       return std::filesystem::is_regular_file(file, unknown) &&
@@ -130,7 +128,7 @@ TEST(ReleasedConfigs, AreAccepted) {
     });
     if (text == places.end()) {
       ADD_FAILURE() << path << " has changed since a release. Users have its earlier text: keep "
-                    << "that as tests/released/" << kReleases.back() << "/" << path
+                    << "that as tests/released/" << releases.back() << "/" << path
                     << ", so that it is still checked.";
       continue;
     }
@@ -159,9 +157,11 @@ TEST(ReleasedProblems, KeepTheirDesignsChallengesAndFileNames) {
                                          config.points[i].challenge));
       }
     }
-    EXPECT_TRUE(cells[system].contains(cell))
+    EXPECT_EQ(cells[system].erase(cell), 1U)
         << line << ": users select this cell and read its file";
   }
+  for (const auto& [system, added] : cells)
+    EXPECT_EQ(added, std::set<std::string>{}) << system << ": users' configs would inherit these";
 }
 
 TEST(ReleasedHeaders, AreStillAtTheirPaths) {
