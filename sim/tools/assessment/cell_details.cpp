@@ -5,7 +5,6 @@
 
 #include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
-#include "sim/tools/assessment/reason.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_price.h"
 #include "sim/tools/ranking/scorecard_text.h"

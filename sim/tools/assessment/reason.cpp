@@ -445,23 +445,6 @@ std::vector<std::string> reason_metrics(std::span<const std::string> operations,
   return all;
 }
 
-std::vector<std::string> operations_by_frequency(const Ranking& ranking) {
-  std::vector<std::pair<double, std::string>> counted;
-  for (const PointRuns& point : ranking.points) {
-    for (const auto& [metric, value] : point.runs[0]->metrics.numbers()) {
-      const std::string name = operation_of_metric(metric);
-      const std::string path = "/metrics/ops/" + name;
-      if (name.empty() || metric != path + "/offered" || !(value > 0)) continue;
-      if (std::ranges::count(counted, path, &std::pair<double, std::string>::second) == 0)
-        counted.emplace_back(-value, path);
-    }
-  }
-  std::ranges::sort(counted);
-  std::vector<std::string> paths;
-  for (auto& entry : counted) paths.push_back(std::move(entry.second));
-  return paths;
-}
-
 std::string operation_display_name(const std::string& operation_path) {
   return unescape_pointer_segment(operation_of_metric(operation_path));
 }

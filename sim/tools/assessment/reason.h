@@ -39,10 +39,6 @@ std::string fan_out_trade_off(const Ranking& ranking, const RankedGroup& group,
 std::vector<std::string> reason_metrics(std::span<const std::string> operations = {},
                                         const std::string& ranked_metric = {});
 
-/// The operations that have requests in some design, as "/metrics/ops/get", the most frequent
-/// first.
-std::vector<std::string> operations_by_frequency(const Ranking& ranking);
-
 /// An operation's name as its user wrote it.
 std::string operation_display_name(const std::string& operation_path);
 

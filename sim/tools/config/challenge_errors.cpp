@@ -29,4 +29,10 @@ void name_challenge_in_errors(std::vector<Problem>& errors, std::size_t first,
   }
 }
 
+std::string reason_of_first_problem(const std::vector<Problem>& problems) {
+  if (problems.empty()) return "unknown error";
+  const Problem& first = problems.front();
+  return first.setting.empty() ? first.what : fmt::format("{}: {}", first.setting, first.what);
+}
+
 }  // namespace shardsim

@@ -16,4 +16,7 @@ void name_challenge_in_errors(std::vector<Problem>& errors, std::size_t first,
                               const NamedChallenge& challenge,
                               const std::vector<NamedChallenge>& selected);
 
+/// Why a change can't be applied, without the location and the suggested fix of its errors.
+std::string reason_of_first_problem(const std::vector<Problem>& problems);
+
 }  // namespace shardsim

@@ -11,6 +11,7 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/ranking/design_names.h"
 #include "sim/tools/ranking/harms.h"
 #include "sim/tools/ranking/point_observations.h"
 #include "sim/tools/ranking/ranking_metric.h"
@@ -609,9 +610,54 @@ Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& cri
                      double alpha) {
   Ranking ranking{.criteria = criteria, .alpha = alpha, .points = group_by_point(runs)};
   if (ranking.points.empty()) return ranking;
-  ranking.scorecards = scorecards_of(ranking, runs);
+  if (std::ranges::any_of(
+          runs, [](const RunRecord& run) { return run.metrics.challenge() != nullptr; })) {
+    std::vector<Selection> points;
+    for (const RunRecord& run : runs) points.push_back(run.point);
+    ranking.scorecards = scorecards_of(
+        runs, ranking.points,
+        {.notes = criteria.notes,
+         .condition_settings = scorecard_condition_settings(std::move(points), criteria),
+         .baseline = criteria.baseline,
+         .unswept_challenge = criteria.unswept_challenge,
+         .ranks_by_metric = !criteria.rank_by.empty()});
+  }
   DesignRanker{ranking}.rank();
   return ranking;
+}
+
+// What a design's name stands for is part of it.
+std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
+                                                      const RankingCriteria& criteria) {
+  for (Selection& point : points) point = without_challenge(point);
+  std::vector<std::string> settings = distinguishing_settings(points);
+  std::erase_if(settings, [&](const std::string& setting) {
+    if (setting == kPointName) return true;
+    if (criteria.is_condition(setting) || is_cluster_size(setting)) return false;
+    // Hardware that only some points have, such as caches, is part of their design.
+    return criteria.roles.find(setting) != SettingRole::hardware ||
+           std::ranges::any_of(points, [&](const Selection& point) {
+             return selected_value(point, setting) == nullptr;
+           });
+  });
+  return settings;
+}
+
+std::vector<std::string> operations_by_frequency(const Ranking& ranking) {
+  std::vector<std::pair<double, std::string>> counted;
+  for (const PointRuns& point : ranking.points) {
+    for (const auto& [metric, value] : point.runs[0]->metrics.numbers()) {
+      const std::string name = operation_of_metric(metric);
+      const std::string path = "/metrics/ops/" + name;
+      if (name.empty() || metric != path + "/offered" || !(value > 0)) continue;
+      if (std::ranges::count(counted, path, &std::pair<double, std::string>::second) == 0)
+        counted.emplace_back(-value, path);
+    }
+  }
+  std::ranges::sort(counted);
+  std::vector<std::string> paths;
+  for (auto& entry : counted) paths.push_back(std::move(entry.second));
+  return paths;
 }
 
 }  // namespace shardsim

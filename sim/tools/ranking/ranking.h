@@ -175,6 +175,14 @@ struct Ranking {
 Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& criteria,
                      double alpha = kDefaultAlpha);
 
+/// The settings of `points` whose values get a scorecard each.
+std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
+                                                      const RankingCriteria& criteria);
+
+/// The operations that have requests in some design, as "/metrics/ops/get", the most frequent
+/// first.
+std::vector<std::string> operations_by_frequency(const Ranking& ranking);
+
 /// The metrics that rankings and their trade-offs use, besides `rank_by` and those of the SLO.
 std::vector<std::string> ranking_metrics();
 

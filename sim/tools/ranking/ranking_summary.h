@@ -8,6 +8,7 @@
 
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/ranking/ranking.h"
+#include "sim/tools/ranking/ranking_lines.h"
 
 namespace shardsim {
 
@@ -27,25 +28,6 @@ std::vector<std::string> design_outcomes(const Ranking& ranking);
 
 /// The member `ranking` of summary.json and of a report's section.
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines);
-
-/// A line of a ranking's summary. Under several conditions it begins with theirs: "[zipf 1] ".
-struct RankingLine {
-  enum class Kind : std::uint8_t {
-    caveat,  ///< designs that are disqualified
-    harm,    ///< of the designs under all conditions; see harm_lines.h
-    verdict,
-    trade_off,
-    sizing,  ///< the smallest sufficient cluster
-  };
-  Kind kind{};
-  std::string text;
-};
-
-/// RankingSummary with the kind of each line.
-struct RankingLines {
-  std::vector<RankingLine> lines;
-  std::vector<std::string> metrics;
-};
 
 struct RankingWording {
   std::string metric_label{};  ///< of the ranked metric; empty for its usual label

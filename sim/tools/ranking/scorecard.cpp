@@ -9,8 +9,6 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/resources.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/design_names.h"
-#include "sim/tools/ranking/ranking.h"
 
 namespace shardsim {
 
@@ -86,7 +84,7 @@ auto scorecard_sort_key(const ScoredDesign& design) {
                     std::ranges::any_of(design.cells, &ScorecardCell::loses_data), shortfall};
 }
 
-void choose_scored_design(Scorecard& card, const RankingCriteria& criteria) {
+void choose_scored_design(Scorecard& card, const ScorecardCriteria& criteria) {
   for (ScoredDesign& design : card.designs) {
     design.cells.resize(card.challenges.size());
     design.is_baseline = !criteria.baseline.empty() &&
@@ -104,30 +102,13 @@ void choose_scored_design(Scorecard& card, const RankingCriteria& criteria) {
                            [&](std::size_t d) { return scorecard_sort_key(card.designs[d]); });
   card.chosen = card.order.front();
   const ScoredDesign& chosen = card.designs[card.chosen];
-  card.result = !chosen.holds               ? Scorecard::Result::none_holds
-                : !criteria.rank_by.empty() ? Scorecard::Result::by_metric
-                : chosen.has_headroom()     ? Scorecard::Result::recommended
-                                            : Scorecard::Result::tight;
+  card.result = !chosen.holds              ? Scorecard::Result::none_holds
+                : criteria.ranks_by_metric ? Scorecard::Result::by_metric
+                : chosen.has_headroom()    ? Scorecard::Result::recommended
+                                           : Scorecard::Result::tight;
 }
 
 }  // namespace
-
-// What a design's name stands for is part of it.
-std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
-                                                      const RankingCriteria& criteria) {
-  for (Selection& point : points) point = without_challenge(point);
-  std::vector<std::string> settings = distinguishing_settings(points);
-  std::erase_if(settings, [&](const std::string& setting) {
-    if (setting == kPointName) return true;
-    if (criteria.is_condition(setting) || is_cluster_size(setting)) return false;
-    // Hardware that only some points have, such as caches, is part of their design.
-    return criteria.roles.find(setting) != SettingRole::hardware ||
-           std::ranges::any_of(points, [&](const Selection& point) {
-             return selected_value(point, setting) == nullptr;
-           });
-  });
-  return settings;
-}
 
 std::size_t ProblemNotes::complexity_of(const Selection& point) const {
   const std::string* name = selected_value(point, kPointName);
@@ -200,19 +181,16 @@ ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
   return cell;
 }
 
-std::vector<Scorecard> scorecards_of(const Ranking& ranking, std::span<const RunRecord> runs) {
+std::vector<Scorecard> scorecards_of(std::span<const RunRecord> runs,
+                                     std::span<const PointRuns> points,
+                                     const ScorecardCriteria& criteria) {
   const auto challenge_of = [&](const RunRecord& run) {
     const std::string* json = selected_value(run.point, kChallengeName);
-    return json == nullptr ? ranking.criteria.unswept_challenge : value_text(*json);
+    return json == nullptr ? criteria.unswept_challenge : value_text(*json);
   };
-  if (std::ranges::none_of(runs, [](const auto& r) { return r.metrics.challenge() != nullptr; }) ||
-      std::ranges::any_of(runs, [&](const auto& r) { return challenge_of(r).empty(); }))
-    return {};
-  const ProblemNotes& notes = ranking.criteria.notes;
-  std::vector<Selection> points;
-  for (const RunRecord& run : runs) points.push_back(run.point);
-  const std::vector<std::string> settings =
-      scorecard_condition_settings(std::move(points), ranking.criteria);
+  if (std::ranges::any_of(runs, [&](const auto& r) { return challenge_of(r).empty(); })) return {};
+  const ProblemNotes& notes = criteria.notes;
+  const std::vector<std::string>& settings = criteria.condition_settings;
   std::vector<Scorecard> cards;
   for (const RunRecord& run : runs) {
     Selection conditions = run.point;
@@ -227,10 +205,11 @@ std::vector<Scorecard> scorecards_of(const Ranking& ranking, std::span<const Run
         cells.begin()[std::ranges::find(card.challenges, challenge) - card.challenges.begin()];
     keep_worst_seed(cell, with_problem_notes(judge_challenge_run(run, notes.headroom), notes));
     if (notes.strengths.contains(run.point)) cell.strength = notes.strengths.at(run.point);
-    if (const std::size_t point = ranking.index_of(run.point); point < ranking.points.size())
-      cell.point = point;
+    if (const auto point = std::ranges::find(points, run.point, &PointRuns::values);
+        point != points.end())
+      cell.point = static_cast<std::size_t>(point - points.begin());
   }
-  for (Scorecard& card : cards) choose_scored_design(card, ranking.criteria);
+  for (Scorecard& card : cards) choose_scored_design(card, criteria);
   return cards;
 }
 

@@ -24,9 +24,6 @@
 
 namespace shardsim {
 
-struct Ranking;
-struct RankingCriteria;
-
 inline constexpr double kWantedHeadroom = 0.2;
 
 /// What a verdict must say about how the config was fitted to the cluster; see ProblemFit.
@@ -126,12 +123,19 @@ struct Scorecard {
 /// The cell of one run, with the verdict that judge_challenge() has stored in it.
 ScorecardCell judge_challenge_run(const RunRecord& run, double headroom = kWantedHeadroom);
 
-/// The settings of `points` whose values get a scorecard each.
-std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
-                                                      const RankingCriteria& criteria);
+/// What a config adds to the rule.
+struct ScorecardCriteria {
+  const ProblemNotes& notes;
+  std::vector<std::string> condition_settings{};  ///< their values get a scorecard each
+  Selection baseline{};                           ///< see RankingCriteria
+  std::string unswept_challenge{};                ///< likewise
+  bool ranks_by_metric{};
+};
 
-/// For rank_designs(), which has set the ranking's points and criteria. `runs` includes those
-/// without a result. Empty unless the points are challenges.
-std::vector<Scorecard> scorecards_of(const Ranking& ranking, std::span<const RunRecord> runs);
+/// `runs` includes those without a result, and `points` groups the others. Empty unless the points
+/// are challenges.
+std::vector<Scorecard> scorecards_of(std::span<const RunRecord> runs,
+                                     std::span<const PointRuns> points,
+                                     const ScorecardCriteria& criteria);
 
 }  // namespace shardsim

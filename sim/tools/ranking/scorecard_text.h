@@ -8,7 +8,7 @@
 
 #include "sim/tools/ranking/design_price.h"
 #include "sim/tools/ranking/ranking.h"
-#include "sim/tools/ranking/ranking_summary.h"
+#include "sim/tools/ranking/ranking_lines.h"
 
 namespace shardsim {
 

@@ -12,7 +12,7 @@
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/challenge_trials.h"
+#include "sim/tools/search/cell_config.h"
 #include "sim/tools/search/change_trials.h"
 #include "sim/tools/stats/slo.h"
 

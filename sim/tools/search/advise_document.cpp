@@ -16,7 +16,7 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/advise.h"
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/challenge_trials.h"
+#include "sim/tools/search/cell_config.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

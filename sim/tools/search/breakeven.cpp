@@ -15,7 +15,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/challenge_trials.h"
+#include "sim/tools/search/cell_config.h"
 #include "sim/tools/search/design_throughput.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"

@@ -11,6 +11,7 @@
 
 #include "sim/config/explain.h"
 #include "sim/engine/error.h"
+#include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/settings/schema_settings.h"
@@ -109,12 +110,6 @@ void throw_if_lab_study(const ConfigFile& config) {
   if (config.first->study() == nullptr) return;
   throw UsageError(
       fmt::format("{}: a study has no cluster to change; advise needs a \"system\"", config.file));
-}
-
-std::string reason_of_first_problem(const std::vector<Problem>& problems) {
-  if (problems.empty()) return "unknown error";
-  const Problem& first = problems.front();
-  return first.setting.empty() ? first.what : fmt::format("{}: {}", first.setting, first.what);
 }
 
 CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<CandidateChange> likely)

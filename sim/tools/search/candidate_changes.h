@@ -21,9 +21,6 @@ void throw_if_lab_study(const ConfigFile& config);
 /// The change to the smallest valid cluster of at least `min_nodes`.
 CandidateChange change_of_cluster_size(const Scenario& scenario, double min_nodes);
 
-/// Why a change can't be applied, without the location and the suggested fix of its errors.
-std::string reason_of_first_problem(const std::vector<Problem>& problems);
-
 /// A combination of config changes, as ascending indices into CandidateChanges::all().
 using ChangeSet = std::vector<std::size_t>;
 

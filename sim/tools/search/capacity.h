@@ -14,6 +14,8 @@
 #include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/search/sized_cluster.h"
+#include "sim/tools/search/spare.h"
 #include "sim/tools/stats/statistics.h"
 #include "sim/tools/values/metric_values.h"
 
@@ -23,13 +25,6 @@
 namespace shardsim {
 
 inline constexpr const char* kServiceTimesSetting = "/cluster/node/service";
-
-/// A permanent worst-case failure that the cluster must survive: some nodes, or its largest zone.
-struct Spare {
-  std::uint32_t nodes{};
-  bool zone{};
-  bool any() const { return nodes > 0 || zone; }
-};
 
 struct Capacities;
 
@@ -60,26 +55,6 @@ struct ChallengeTrial {
   double utilization{};   ///< of the most loaded resource
   std::string failure{};  ///< empty if the design holds
   bool is_screened{};     ///< see RunRecord
-};
-
-/// The machines with which a design has headroom in every resource and challenge, in even zones.
-struct SizedCluster {
-  std::uint32_t nodes{};         ///< 0 if no size has headroom
-  std::uint32_t normal_nodes{};  ///< the same under normal load alone; 0 if that was not tested
-  std::uint32_t zones{1};
-  double caches{};
-  bool has_searched_caches{};  ///< the default count was too low
-  double routers{};
-  double cores{};     ///< of all machines
-  double price{NAN};  ///< per month
-  /// What rules out the next smaller size, or all: "CPU", "disk space", "3% errors". Empty at the
-  /// smallest valid size.
-  std::string limit{};
-  std::string challenge{};  ///< in which it does
-  double fullest_node_bytes{NAN};
-  double space_utilization{NAN};  ///< NaN if the space is unlimited
-  bool is_recommended{};
-  bool is_estimate{};  ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
 };
 
 /// The max throughput or minimum cluster size (the limit) of one design. Utilizations are means
@@ -219,5 +194,9 @@ struct LoadLimit {
 std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const std::vector<LoadLimit>& limits,
                                                 const LoadCurveOptions& options);
+
+/// For each workload, marks the simplest design within `matters` of the lowest price or, unless all
+/// have a price, of the fewest cores. A flagged design is never recommended.
+void recommend_sized_designs(const ConfigFile& config, Capacities& found);
 
 }  // namespace shardsim

@@ -8,45 +8,18 @@
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/search/capacity.h"
+#include "sim/tools/search/cell_config.h"
 #include "sim/tools/search/limit_search.h"
 
 namespace shardsim {
 
 inline constexpr const char* kCacheCountSetting = "/store/caches/count";
 
-/// The config with further options of the form SETTING=VALUE, exactly as `run --set` reads it.
-/// For `trial`, see ConfigOverrides.
-ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
-                                SweepValues trial = {});
-
-struct CellOfConfig {
-  Selection design{};
-  std::string challenge{};
-  std::uint32_t seed{};  ///< the replication number
-};
-/// config_with_settings() with the point of one cell alone. Throws UsageError if these settings are
-/// invalid.
-ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
-                          std::vector<std::string> set, const SweepValues& trial = {});
-
-/// The strength of a design's challenge at another rate. Empty if it has none, or if the config is
-/// invalid at that rate.
-ChallengeStrength strength_at_rate(const ConfigFile& config, const CellOfConfig& cell,
-                                   double per_s);
-
-/// The number of consecutive points that belong to one design: its challenges times its seeds.
-std::size_t runs_per_design(const ConfigFile& config);
-
-/// For a command that tests one challenge at a time. Throws UsageError if the config has several.
-void require_at_most_one_challenge(const ConfigFile& config, const std::string& command);
-
 /// Whether `capacity` only estimates the sizes with headroom, and seeks no bare minimum.
 inline bool is_quick_sizing(const ConfigFile& config, const CapacityOptions& options) {
   return config.notes.is_quick && options.rate;
 }
-
-/// The caveats for a search's summary: ConfigFile::notes and untested challenges. May be empty.
-std::string omitted_challenges_line(const ConfigFile& config);
 
 /// Tests the loads of one design by the runs of its scorecard. Each run reads the config again, so
 /// that changes relative to the rate or the nodes follow them.

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/spare.h"
 
 namespace shardsim {
 

@@ -279,29 +279,4 @@ EstimatedSize estimate_size_with_headroom(
   return ClusterSizer{problem, true}.estimate(on_growth);
 }
 
-void recommend_sized_designs(const ConfigFile& config, Capacities& found) {
-  const Ranking& ranking = found.assessment->ranking;
-  std::map<Selection, std::vector<SustainedLoad*>> by_workload;
-  bool has_prices = true;
-  for (SustainedLoad& design : found.points) {
-    const DesignFlag flag = ranking.flags[ranking.index_of(design.values)];
-    if (design.sized.nodes == 0 || (flag != DesignFlag::none && flag != DesignFlag::no_value))
-      continue;
-    Selection workload = design.values;
-    std::erase_if(workload, [&](const auto& v) { return !ranking.criteria.is_condition(v.first); });
-    by_workload[workload].push_back(&design);
-    has_prices = has_prices && !std::isnan(design.sized.price);
-  }
-  const auto cost = [&](const SustainedLoad* d) {
-    return has_prices ? d->sized.price : d->sized.cores;
-  };
-  for (const auto& [workload, designs] : by_workload) {
-    const double limit = (1 + config.matters) * cost(std::ranges::min(designs, {}, cost));
-    const auto rank = [&](const SustainedLoad* d) {
-      return std::tuple{cost(d) > limit, config.notes.complexity_of(d->values), cost(d)};
-    };
-    std::ranges::min(designs, {}, rank)->sized.is_recommended = true;
-  }
-}
-
 }  // namespace shardsim

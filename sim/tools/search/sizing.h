@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/tools/search/load_trial.h"
+#include "sim/tools/search/sized_cluster.h"
 
 // From the bare minimum of nodes to the machines that leave headroom, and the cheapest design.
 
@@ -46,9 +47,5 @@ struct EstimatedSize {
 EstimatedSize estimate_size_with_headroom(
     const SizingProblem& problem,
     const std::function<void(std::uint32_t nodes, const std::string& challenge)>& on_growth);
-
-/// For each workload, marks the simplest design within `matters` of the lowest price or, unless all
-/// have a price, of the fewest cores. A flagged design is never recommended.
-void recommend_sized_designs(const ConfigFile& config, Capacities& found);
 
 }  // namespace shardsim

@@ -11,7 +11,7 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/challenge_trials.h"
+#include "sim/tools/search/cell_config.h"
 
 namespace shardsim {
 

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/tools/config/config_file.h"
+
+namespace shardsim {
+
+/// The config with further options of the form SETTING=VALUE, exactly as `run --set` reads it.
+/// For `trial`, see ConfigOverrides.
+ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
+                                SweepValues trial = {});
+
+struct CellOfConfig {
+  Selection design{};
+  std::string challenge{};
+  std::uint32_t seed{};  ///< the replication number
+};
+/// config_with_settings() with the point of one cell alone. Throws UsageError if these settings are
+/// invalid.
+ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
+                          std::vector<std::string> set, const SweepValues& trial = {});
+
+/// The strength of a design's challenge at another rate. Empty if it has none, or if the config is
+/// invalid at that rate.
+ChallengeStrength strength_at_rate(const ConfigFile& config, const CellOfConfig& cell,
+                                   double per_s);
+
+/// The number of consecutive points that belong to one design: its challenges times its seeds.
+std::size_t runs_per_design(const ConfigFile& config);
+
+/// For a command that tests one challenge at a time. Throws UsageError if the config has several.
+void require_at_most_one_challenge(const ConfigFile& config, const std::string& command);
+
+/// The caveats for a search's summary: ConfigFile::notes and untested challenges. May be empty.
+std::string omitted_challenges_line(const ConfigFile& config);
+
+}  // namespace shardsim

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cmath>
+#include <cstdint>
+#include <string>
+
+namespace shardsim {
+
+/// The machines with which a design has headroom in every resource and challenge, in even zones.
+struct SizedCluster {
+  std::uint32_t nodes{};         ///< 0 if no size has headroom
+  std::uint32_t normal_nodes{};  ///< the same under normal load alone; 0 if that was not tested
+  std::uint32_t zones{1};
+  double caches{};
+  bool has_searched_caches{};  ///< the default count was too low
+  double routers{};
+  double cores{};     ///< of all machines
+  double price{NAN};  ///< per month
+  /// What rules out the next smaller size, or all: "CPU", "disk space", "3% errors". Empty at the
+  /// smallest valid size.
+  std::string limit{};
+  std::string challenge{};  ///< in which it does
+  double fullest_node_bytes{NAN};
+  double space_utilization{NAN};  ///< NaN if the space is unlimited
+  bool is_recommended{};
+  bool is_estimate{};  ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
+};
+
+}  // namespace shardsim
