@@ -74,6 +74,6 @@ add_unit(systems -O2 models/kv_store/* models/time_series/* models/feed/* models
 add_unit(tools -Oz sim/tools/config/* sim/tools/settings/*)
 add_unit(verdict -Oz sim/tools/values/* sim/tools/output/metric_* sim/tools/output/shell_quoting
          sim/tools/stats/answer_template sim/tools/stats/point_runs sim/tools/stats/slo sim/tools/stats/verdicts
-         sim/tools/ranking/challenge_strength sim/tools/ranking/design_names sim/tools/ranking/scorecard*
+         sim/tools/scorecard/decision/* sim/tools/ranking/design_names sim/tools/scorecard/wording/scorecard_text
          sim/tools/assessment/refuted_warnings)
 add_unit(module -Oz report/laboratory/*)

@@ -17,7 +17,7 @@
 #include "sim/tools/assessment/refuted_warnings.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/point_selection.h"
-#include "sim/tools/ranking/scorecard_text.h"
+#include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/settings/top_settings.h"
 #include "workloads/factory.h"
 

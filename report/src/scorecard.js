@@ -1,5 +1,5 @@
 // @ts-check
-// The words, tables and figures of a section's scorecards. They repeat what sim/tools/ranking/scorecard.h
+// The words, tables and figures of a section's scorecards. They repeat what sim/tools/scorecard/decision/scorecard.h
 // has decided; nothing here compares a value with a limit.
 /** @import { Figure, Point, Scorecard, ScorecardCell, ScoredDesign, Section, Table } from './types.js' */
 import { drawScorecard } from './scorecard_chart.js';

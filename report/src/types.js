@@ -25,13 +25,13 @@
  */
 
 /**
- * See sim/tools/search/sizing_output.h. The numbers are null if no size has headroom.
+ * See sim/tools/capacity/sizing_output.h. The numbers are null if no size has headroom.
  * @typedef {Record<'nodes' | 'caches' | 'routers' | 'cores' | 'price' | 'normal_nodes', number | null> &
  *   { limit: string, challenge: string, strength: string, recommended: boolean, estimate?: boolean }} SizedCluster
  */
 
 /**
- * See sim/tools/ranking/scorecard_text.h. Only a cell with a result has the optional members.
+ * See sim/tools/scorecard/wording/scorecard_text.h. Only a cell with a result has the optional members.
  * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'skipped' | 'no_result', text: string, reason: string,
  *   point?: number, file?: string, seed?: number, seeds?: number, failed_seeds?: number, utilization?: number | null,
  *   resource?: string, errors?: number | null, errors_before?: number | null, values?: string }} ScorecardCell

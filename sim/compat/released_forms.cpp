@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/tools/advise/candidate_changes.h"
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/ranking/ranking.h"
-#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/limit_search.h"
 
 namespace shardsim {

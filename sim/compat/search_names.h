@@ -1,7 +1,7 @@
 #pragma once
 
 #include "sim/engine/alias.h"
-#include "sim/tools/search/candidate_changes.h"
+#include "sim/tools/advise/candidate_changes.h"
 
 // Released names of sim/tools/search; see cmake/moved_headers.cmake.
 

@@ -2,11 +2,11 @@
 
 #include "sim/engine/alias.h"
 #include "sim/tools/config/chosen_slo.h"
-#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/stats/answer_template.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/stats/statistics.h"
 #include "sim/tools/stats/verdicts.h"
+#include "sim/tools/summary/ranking_summary.h"
 
 // Released names of sim/tools/stats; see cmake/moved_headers.cmake.
 

@@ -2,7 +2,7 @@
 // correct confidence interval and cause. Method: random configs run just below and above the limit.
 // One M/M/1 server has a p99 of ln 100 / (mu - lambda), which stays below t up to lambda = mu - ln
 // 100 / t, and saturates at lambda = mu. Fully replicated nodes share load evenly.
-#include "sim/tools/search/capacity.h"
+#include "sim/tools/capacity/capacity.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

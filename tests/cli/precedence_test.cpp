@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "sim/config/quantities.h"
+#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/config/shorthands.h"
-#include "sim/tools/search/challenge_trials.h"
 #include "tests/cli/config_commands.h"
 #include "tests/support/paths.h"
 

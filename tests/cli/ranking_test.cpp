@@ -16,8 +16,8 @@
 
 #include "sim/engine/random.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/output/data_table.h"
-#include "sim/tools/search/capacity.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"

@@ -14,7 +14,7 @@
 #include "sim/tools/config/late_load_changes.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/ranking/design_price.h"
+#include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
 

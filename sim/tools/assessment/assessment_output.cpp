@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "sim/tools/config/key_sweep.h"
-#include "sim/tools/ranking/harm_lines.h"
-#include "sim/tools/ranking/ranking_summary.h"
+#include "sim/tools/summary/harm_lines.h"
+#include "sim/tools/summary/ranking_summary.h"
 
 namespace shardsim {
 

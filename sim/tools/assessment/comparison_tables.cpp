@@ -14,8 +14,8 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/terminal.h"
 #include "sim/tools/ranking/ranking_metric.h"
-#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/summary/ranking_summary.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {

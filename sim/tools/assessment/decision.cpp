@@ -13,8 +13,8 @@
 #include "sim/tools/assessment/finding.h"
 #include "sim/tools/assessment/reason.h"
 #include "sim/tools/assessment/scaling.h"
-#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/summary/ranking_summary.h"
 
 namespace shardsim {
 

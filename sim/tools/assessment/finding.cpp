@@ -13,7 +13,7 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/ranking_metric.h"
-#include "sim/tools/ranking/ranking_summary.h"
+#include "sim/tools/summary/ranking_summary.h"
 
 namespace shardsim {
 

@@ -18,7 +18,7 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/scorecard.h"
+#include "sim/tools/scorecard/decision/scorecard.h"
 #include "sim/tools/stats/point_runs.h"
 #include "sim/tools/values/measured_throughput.h"
 

@@ -11,10 +11,10 @@
 #include "sim/config/reader.h"
 #include "sim/engine/alias.h"
 #include "sim/scenario/scenario.h"
-#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/settings/expectations.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/stats/answer_template.h"
+#include "sim/tools/summary/ranking_summary.h"
 
 namespace shardsim {
 

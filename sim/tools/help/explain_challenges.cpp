@@ -7,7 +7,7 @@
 
 #include "sim/config/text.h"
 #include "sim/tools/config/program_files.h"
-#include "sim/tools/ranking/challenge_strength.h"
+#include "sim/tools/scorecard/decision/challenge_strength.h"
 
 namespace shardsim {
 

@@ -12,7 +12,7 @@
 #include "sim/metrics/design_checks.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/ranking/harms.h"
-#include "sim/tools/ranking/scorecard.h"
+#include "sim/tools/scorecard/decision/scorecard.h"
 #include "sim/tools/settings/expectations.h"
 #include "sim/tools/stats/point_runs.h"
 

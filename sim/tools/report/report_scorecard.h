@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/ranking/scorecard.h"
+#include "sim/tools/scorecard/decision/scorecard.h"
 #include "sim/tools/values/run_record.h"
 
 // The scorecards of a report's section, in the form of scorecards_json().

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/ranking/ranking_summary.h"
+#include "sim/tools/summary/ranking_summary.h"
 
 // A section of a report answers one question. It is built from a `summary`: JSON with the members
 // name, question, answer, expect, doubts, compared and ranking of a sweep's summary.json.

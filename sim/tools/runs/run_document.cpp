@@ -13,11 +13,11 @@
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/harm_lines.h"
-#include "sim/tools/ranking/scorecard_text.h"
 #include "sim/tools/runs/event_effects.h"
+#include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {

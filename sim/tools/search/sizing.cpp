@@ -10,7 +10,7 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/products/products.h"
-#include "sim/tools/ranking/design_price.h"
+#include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/search/cluster_size.h"
 
 namespace shardsim {

@@ -8,7 +8,7 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin.h"
-#include "sim/tools/search/challenge_trials.h"
+#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/settings/schema_settings.h"
 

@@ -7,9 +7,9 @@
 #include <iterator>
 #include <vector>
 
+#include "sim/tools/advise/candidate_changes.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/settings/schema_settings.h"
 
 namespace shardsim {

@@ -10,13 +10,13 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/assessment/assessment_output.h"
+#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/harm_lines.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/challenge_trials.h"
+#include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/why/trace_file.h"
 
 namespace shardsim {

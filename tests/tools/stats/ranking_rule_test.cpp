@@ -6,7 +6,7 @@
 #include <cmath>
 
 #include "sim/tools/assessment/decision.h"
-#include "sim/tools/ranking/ranking_summary.h"
+#include "sim/tools/summary/ranking_summary.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "tests/support/built_in.h"
 

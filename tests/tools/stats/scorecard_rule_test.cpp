@@ -8,8 +8,8 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/metric_sinks.h"
-#include "sim/tools/assessment/scorecard_tables.h"
-#include "sim/tools/ranking/scorecard_text.h"
+#include "sim/tools/scorecard/wording/scorecard_tables.h"
+#include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "tests/support/built_in.h"
 
 namespace shardsim {

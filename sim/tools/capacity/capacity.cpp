@@ -1,0 +1,418 @@
+#include "sim/tools/capacity/capacity.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <mutex>
+#include <tuple>
+
+#include "sim/config/quantities.h"
+#include "sim/engine/error.h"
+#include "sim/scenario/run.h"
+#include "sim/scenario/run_estimate.h"
+#include "sim/scenario/stored_space.h"
+#include "sim/tools/capacity/challenge_trials.h"
+#include "sim/tools/capacity/further_searches.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/search/cluster_size.h"
+#include "sim/tools/search/search_runner.h"
+#include "sim/tools/search/sizing.h"
+#include "sim/tools/stats/slo.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Throws UsageError if no node would survive the failure.
+void validate_failure_to_survive(const Spare& spare, const ClusterConfig& cluster) {
+  if (spare.nodes >= cluster.nodes) {
+    throw UsageError(
+        fmt::format("--spare: {} can't be down: the cluster has {} (/cluster/nodes); at most {}",
+                    format_counted_noun(spare.nodes, "node"), cluster.nodes, cluster.nodes - 1));
+  }
+  const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
+  if (spare.zone && std::min(zones, cluster.nodes) < 2) {
+    throw UsageError(
+        "--spare: a zone failure needs at least 2 zones with nodes (/cluster/topology/zones, "
+        "/cluster/nodes)");
+  }
+}
+
+void validate_options_for_challenges(const ConfigFile& config, const CapacityOptions& options) {
+  if (options.spare.any()) {
+    throw UsageError(
+        "--spare: the config's challenges define its failures; add one with a crash or an outage");
+  }
+  if (!options.objective.empty() &&
+      slo_list_text(options.objective) != slo_list_text(config.ranking_criteria().objective))
+    throw UsageError(config.file + ": challenges take their SLO from the config; set /objective");
+}
+
+void reject_one_price_for_different_machines(const ClusterConfig& a, const ClusterConfig& b) {
+  const auto size = [](const NodeConfig& n) {
+    return std::tuple{n.servers, n.storage.memory.count, n.storage.disk_size.count};
+  };
+  if (!a.prices.node || a.prices.node != b.prices.node || size(a.node) == size(b.node)) return;
+  throw UsageError(
+      "/cluster/prices/node: nodes of different sizes have one price; give each its own, in a "
+      "design or with sweep.zip, or remove it to rank by cores");
+}
+
+class CapacitySearch {
+ public:
+  CapacitySearch(const ConfigFile& config, const CapacityOptions& options)
+      : config_(config),
+        options_(options),
+        rate_(options.rate ? options.rate->per_second : 0),
+        runner_({.jobs = options.jobs,
+                 .progress =
+                     adapt_fraction_done_callback(has_challenges_ ? nullptr : options.progress)}) {
+    if (has_challenges_) validate_options_for_challenges(config, options);
+    for (std::size_t i = 0; i < config.points.size(); i += runs_per_design(config)) {
+      if (has_challenges_) trials_.emplace_back(config, i, options, [this] { count_trial(); });
+      const Scenario e = config.scenario(i);
+      if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
+      if (options.rate) reject_one_price_for_different_machines(config.first->cluster, e.cluster);
+      JsonValue open_loop = config.points[i].config;
+      const bool closed_loop =
+          e.study() == nullptr && build_scenario_workload(e)->closed_loop_clients() > 0;
+      if (closed_loop) {
+        const double rate = std::max(1.0, estimate_run_cost(e).pilot.rate);
+        set_value(open_loop, "/workload/arrivals", JsonValue::of_object());
+        set_value(open_loop, "/workload/arrivals/rate",
+                  JsonValue::of_number(fmt::format("{}", rate)));
+      }
+      designs_.push_back({i, open_loop,
+                          LoadProbe{open_loop, config.file, config.folder, *config.registries},
+                          e.system_properties().replicas, closed_loop});
+    }
+    const double searches = static_cast<double>(designs_.size()) * options.seeds;
+    constexpr double kTypicalFurtherSearches = 18;
+    runner_.plan_runs(searches + (options.explain ? kTypicalFurtherSearches : 0));
+  }
+
+  Capacities find_capacity_of_each_design() {
+    Capacities all;
+    all.waiting_clients = std::ranges::any_of(designs_, &SearchedDesign::closed_loop);
+    for (const Expectation& e : options_.objective) all.objective.push_back(describe_slo_met(e));
+    // The first seed's searches of all designs run in parallel, to keep all cores busy.
+    LimitSearches firsts;
+    for (SearchedDesign& d : designs_) {
+      if (!has_challenges_) d.evenness = predict_evenness(d);
+      firsts.push_back(make_first_seed_capacity_search(d));
+    }
+    for (std::size_t i = 0; i < trials_.size(); ++i) trials_[i].attach_to(firsts[i]);
+    all.points.resize(designs_.size());
+    if (has_challenges_) {
+      search_in_challenges(firsts, all.points);
+    } else {
+      search_runner_.run(firsts);
+      for (std::size_t i = 0; i < designs_.size(); ++i) {
+        all.points[i] = find_capacity_across_seeds(designs_[i], firsts[i]);
+        finish_design(i, firsts[i], all.points[i], {.chance = false});
+      }
+    }
+    assess_capacities(config_, options_, all);
+    recommend_sized_designs(config_, all);
+    if (options_.answered) options_.answered(all);
+    if (all.best < designs_.size() && options_.explain && !has_challenges_)
+      run_further_searches(config_, options_, designs_[all.best], firsts[all.best], search_runner_,
+                           all);
+    return all;
+  }
+
+ private:
+  /// 1 / the predicted imbalance of each seed. Predicting costs as much as the search, so a design
+  /// reuses the values of an earlier one whose first predictions are identical.
+  std::vector<double> predict_evenness(const SearchedDesign& design) const {
+    constexpr std::uint32_t kComparedSeeds = 8;
+    std::vector<double> first = design.probe.predicted_inverse_imbalance_per_seed(kComparedSeeds);
+    if (first.empty()) return first;
+    for (const SearchedDesign& other : designs_) {
+      if (!other.evenness.empty() && std::equal(first.begin(), first.end(), other.evenness.begin()))
+        return other.evenness;
+    }
+    return design.probe.predicted_inverse_imbalance_per_seed();
+  }
+
+  std::string format_progress_line(const SustainedLoad& result) const {
+    if (result.sized.nodes > 0)
+      return format_cluster_size(result.sized.nodes, result.nodes_per_shard);
+    if (!result.error.empty()) return result.error;
+    return options_.rate ? "no size has headroom" : format_estimate(kMaxThroughput, result.limit);
+  }
+
+  /// Sizes a design whose limit is known, and prints its answer.
+  void finish_design(std::size_t index, const LimitSearch& search, SustainedLoad& result,
+                     const RunOptions& options) {
+    if (options_.rate && !result.sized.is_estimate) {
+      SizingProblem problem = sizing_problem(index, result.nodes, options);
+      problem.failed = search.failed;
+      result.sized = size_with_headroom(problem);
+    }
+    // Trials count the stored data only if it is limited.
+    if (result.sized.nodes > 0 && std::isnan(result.sized.fullest_node_bytes))
+      result.sized.fullest_node_bytes =
+          initial_fullest_node_bytes(scenario_at(index, result.sized.nodes));
+    tell(result.values, format_progress_line(result));
+  }
+
+  void tell(const Selection& design, const std::string& text) {
+    const std::lock_guard lock{output_mutex_};
+    if (options_.tell) options_.tell(design.empty() ? text : selection_text(design) + ": " + text);
+  }
+
+  SustainedLoad estimate_size(std::size_t index, LimitSearch& search, const RunOptions& options) {
+    const Selection design = without_challenge(config_.points[designs_[index].point].values);
+    const EstimatedSize estimate = estimate_size_with_headroom(
+        sizing_problem(index, 0, options), [&](std::uint32_t nodes, const std::string& challenge) {
+          tell(design,
+               fmt::format("\"{}\" needs {}", challenge, format_counted_noun(nodes, "node")));
+        });
+    search.passed = estimate.passed;
+    search.failed = estimate.failed;
+    SustainedLoad result = limit_in_challenges(designs_[index], search, trials_[index]);
+    result.sized = estimate.sized;
+    result.limiting_challenge = estimate.sized.challenge;
+    return result;
+  }
+
+  /// Each design takes one thread, from its first run to its answer.
+  void search_in_challenges(LimitSearches& searches, std::vector<SustainedLoad>& results) {
+    std::vector<RunRequest> requests;
+    for (std::size_t i = 0; i < designs_.size(); ++i) {
+      const auto search = [&, i](const RunOptions& options) {
+        if (is_quick_sizing(config_, options_)) {
+          results[i] = estimate_size(i, searches[i], options);
+        } else {
+          searches[i].run(options);
+          results[i] = limit_in_challenges(designs_[i], searches[i], trials_[i]);
+        }
+        finish_design(i, searches[i], results[i], options);
+        return RunRecord{.status = RunStatus::ok};
+      };
+      requests.push_back({.id = std::to_string(i), .run = search});
+    }
+    for (const RunRecord* record : runner_.run(requests)) {
+      if (!record->error.empty()) throw_error(*record);
+    }
+  }
+
+  SizingProblem sizing_problem(std::size_t index, std::uint32_t passing_nodes,
+                               const RunOptions& options) {
+    const SearchedDesign& design = designs_[index];
+    SizingProblem problem{.cluster = config_.scenario(design.point).cluster,
+                          .nodes_per_shard = design.probe.nodes_per_shard(),
+                          .min_nodes = min_cluster_size(design, options_.spare),
+                          .max_nodes = std::min(std::max(kMaxSearchedNodes, 2.0 * passing_nodes),
+                                                design.probe.max_nodes()),
+                          .headroom = config_.notes.headroom,
+                          .tolerance = options_.tolerance,
+                          .passing_nodes = passing_nodes,
+                          .may_add_caches = has_challenges_ &&
+                                            value_at(design.config, kCacheCountSetting) == nullptr};
+    problem.challenges =
+        has_challenges_ ? trials_[index].challenges() : std::vector<std::string>(1);
+    problem.seeds = options_.seeds;
+    problem.run = [&, index](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
+      if (has_challenges_) return trials_[index].run_for_sizing(test, nodes, caches, options);
+      LimitSearch one = make_capacity_search(design, options_.objective, options_.spare, rate_);
+      one.test.seed = static_cast<std::uint32_t>(test);
+      one.next = nodes;
+      return try_next_cluster_size(one, options);
+    };
+    return problem;
+  }
+
+  Scenario scenario_at(std::size_t index, std::uint32_t nodes) const {
+    if (!has_challenges_) return designs_[index].probe.scenario(rate_, nodes, 0);
+    const ChallengeTrial first{.challenge = trials_[index].challenges()[0],
+                               .load = static_cast<double>(nodes)};
+    return trials_[index].config_at(first, 0).scenario(0);
+  }
+
+  /// A search with challenges is one request to the runner, so its progress counts its own runs.
+  void count_trial() {
+    constexpr double kNearlyDone = 0.95;
+    const std::size_t passes = is_quick_sizing(config_, options_)
+                                   ? options_.seeds
+                                   : 1 + (options_.rate ? 2 : 1) * options_.seeds;
+    const std::size_t tests = config_.runs() / config_.replications * passes;
+    const double expected =
+        static_cast<double>(tests) + kRunsPerSearch * static_cast<double>(designs_.size());
+    if (options_.progress) options_.progress(std::min(++finished_trials_ / expected, kNearlyDone));
+  }
+
+  LimitSearch make_first_seed_capacity_search(const SearchedDesign& design) const {
+    LimitSearch like = make_capacity_search(design, options_.objective, options_.spare, rate_);
+    if (!options_.rate || has_challenges_) return like;
+    // With an even load, this many nodes would be fully utilized.
+    const double fewest =
+        std::min<double>(design.probe.max_nodes(),
+                         round_up_to_whole_shards(
+                             rate_ / design.probe.saturation_rate_per_s() * design.probe.nodes(),
+                             design.probe.nodes_per_shard()));
+    like.max_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kIdleUtilization);
+    like.max_nodes = std::max<double>(like.max_nodes, design.probe.nodes());  // known to be valid
+    like.next = std::max<double>(fewest, like.nodes);
+    return like;
+  }
+
+  /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
+  /// seed's finished search.
+  SustainedLoad find_capacity_across_seeds(const SearchedDesign& design, const LimitSearch& first) {
+    SustainedLoad c;
+    c.values = config_.points[design.point].values;
+    c.nodes_per_shard = design.probe.nodes_per_shard();
+    LimitSearches seeds = search_runner_.repeat_with_other_seeds(
+        first, make_first_seed_capacity_search(design), options_.seeds);
+    const auto without =
+        std::ranges::find_if(seeds, [](const LimitSearch& s) { return std::isnan(s.limit()); });
+    if (without != seeds.end()) {
+      c.error = describe_why_capacity_search_failed(*without);
+      // It still shows how little data a design can lose.
+      if (without->failed && without->failed->metrics) {
+        c.runs.push_back({.metrics = *without->failed->metrics});
+        c.runs[0].metrics.keep_only(flag_metrics());
+        c.runs[0].metrics.erase(kErrorRate);
+      }
+      return c;
+    }
+    for (const LimitSearch& s : seeds) c.limits.values.push_back(s.limit());
+    if (!options_.rate) c.limits.foreseen = design.evenness;
+    c.is_estimate = options_.rate ? !can_run_confirm(design.probe.rough_demand())
+                                  : first.found.basis == MeasuredThroughput::Basis::estimate;
+    c.limit = mean_of(c.limits, kDefaultAlpha);
+    if (options_.rate) c.nodes = search_runner_.min_nodes_for_all_seeds(seeds);
+    if (options_.rate && c.nodes == 0) {
+      c.error = "no cluster size sufficed under every seed";
+      return c;
+    }
+    fill_utilization_and_headroom(design, seeds, c);
+    estimate_nodes_needed_if_balanced(design, c);
+    return c;
+  }
+
+  SustainedLoad limit_in_challenges(const SearchedDesign& design, const LimitSearch& search,
+                                    const ChallengeTrials& trials) const {
+    SustainedLoad c;
+    c.values = without_challenge(config_.points[design.point].values);
+    c.nodes_per_shard = design.probe.nodes_per_shard();
+    c.challenge_trials = trials.finished();
+    if (search.failed) {
+      c.limiting_challenge = search.failed->challenge;
+      c.failing_load = search.failed->load;
+      c.breaks_first = search.failed->failure;
+    }
+    if (std::isnan(search.limit())) {
+      c.error = search.failed ? describe_limiting_challenge(c, options_) : "every rate tried holds";
+      return c;
+    }
+    c.limits.values = {search.limit()};
+    c.limit = {search.limit()};
+    c.metrics = *search.passed->metrics;
+    c.runs.push_back({.metrics = trials.harms_at(*search.passed)});
+    c.hottest_utilisation = c.metrics[kMaxUtilization];
+    c.mean_utilisation = c.metrics["/metrics/hotspot/node/mean"];
+    c.live_utilization = c.metrics[kMeanUtilization];
+    if (options_.rate) c.nodes = static_cast<std::uint32_t>(search.limit());
+    // The rate of a stored run may include what its challenge adds.
+    if (!options_.rate && !config_.resolved)
+      c.headroom = search.limit() / trials.configured_rate() - 1;
+    return c;
+  }
+
+  void fill_utilization_and_headroom(const SearchedDesign& design, const LimitSearches& seeds,
+                                     SustainedLoad& result) const {
+    const auto n = static_cast<double>(seeds.size());
+    double bottleneck = 0;
+    for (const LimitSearch& s : seeds) {
+      // A seed that needed no run of its own has the first seed's, scaled to its limit.
+      const LoadOutcome& passed = s.passed ? *s.passed : *seeds[0].passed;
+      const MetricValues& run = *passed.metrics;
+      const double scale = s.limit() / passed.load;
+      const bool is_bound = !options_.rate && s.found.basis != MeasuredThroughput::Basis::searched;
+      const double utilization = is_bound
+                                     ? s.limit() * s.found.demand.resources[ResourceKind::cpu].max_s
+                                     : scale * run[kMaxUtilization];
+      result.hottest_utilisation += std::min(utilization, 1.0) / n;
+      result.mean_utilisation += scale * run["/metrics/hotspot/node/mean"] / n;
+      result.live_utilization += scale * run[kMeanUtilization] / n;
+      bottleneck += throughput_bottleneck(run).busy / n;
+      result.runs.push_back({.metrics = run, .errors_at_low_load = s.test.unavoidable.value_or(0)});
+      result.runs.back().metrics.keep_only(flag_metrics());
+      if (!result.breaks_first.empty() || !s.failed) continue;
+      result.breaks_first = s.failed->failure;
+      result.limited_by_config = s.failed->invalid;
+    }
+    result.metrics = *seeds[0].passed->metrics;
+
+    if (options_.rate) {
+      result.headroom = std::max(0.0, 1 / bottleneck - 1);
+    } else if (!design.closed_loop) {
+      result.headroom = result.limit.value / design.probe.rate() - 1;
+    }
+  }
+
+  void estimate_nodes_needed_if_balanced(const SearchedDesign& design,
+                                         SustainedLoad& result) const {
+    const double nodes = options_.rate ? result.nodes : design.probe.nodes();
+    // With dedicated replica sets, `live` counts shards, and a shard's own nodes are its spares.
+    const std::uint32_t per_shard = result.nodes_per_shard;
+    const double live = result.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
+    double even = result.imbalance() > 1 ? std::ceil(live / result.imbalance()) : live;
+    const TopologyConfig& topology = design.probe.topology();
+    const double zones = std::min<double>(topology.regions * topology.zones, nodes);
+    if (per_shard == 1 && options_.spare.zone) even = std::ceil(even * zones / (zones - 1));
+    even = per_shard == 1 ? even + options_.spare.nodes : even * per_shard;
+    result.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
+                                      min_cluster_size(design, options_.spare));
+    result.hot_key_share =
+        result.metrics.value_or("/metrics/workload/top_1_share/expected",
+                                result.metrics["/metrics/hotspot/key/hottest/0/share"]);
+    result.hot_key_excess = result.hot_key_share * (live * per_shard / design.replicas - 1);
+  }
+
+  std::string describe_why_capacity_search_failed(const LimitSearch& search) const {
+    const bool has_slo = !options_.objective.empty();
+    if (search.passed)
+      return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
+    const std::string size =
+        format_cluster_size(search.failed->load, search.test.probe->nodes_per_shard());
+    if (const auto& limit = search.failed->cluster_wide; limit && options_.rate) {
+      return fmt::format("{} is the limit, not the nodes: it is saturated at {} with {}; see {}",
+                         limit->phrase(), format_rate(rate_), size, limit->setting);
+    }
+    if (options_.rate && search.failed->load >= search.test.probe->max_nodes()) {
+      return fmt::format("with {}, {}; a larger cluster needs more {}", size,
+                         search.failed->failure, kSlotsSetting);
+    }
+    const std::string load =
+        options_.rate ? "with " + size : "at " + format_rate(search.failed->load);
+    if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, search.failed->failure);
+    return fmt::format(
+        "even {}, {}{}", load, search.failed->failure,
+        options_.spare.any() ? ", because too few replicas are up (/store/replication)" : "");
+  }
+
+  const ConfigFile& config_;
+  const CapacityOptions& options_;
+  double rate_;  ///< the rate to size the cluster for; 0 in a search for max throughput
+  const bool has_challenges_{config_.first->challenge.on};
+  Runner runner_;
+  SearchRunner search_runner_{runner_, config_.points.size() > runs_per_design(config_)};
+  std::vector<SearchedDesign> designs_;
+  std::vector<ChallengeTrials> trials_;  ///< of each design; empty without challenges
+  std::atomic<int> finished_trials_{};
+  std::mutex output_mutex_;
+};
+
+}  // namespace
+
+Capacities capacities(const ConfigFile& config, const CapacityOptions& options) {
+  return CapacitySearch{config, options}.find_capacity_of_each_design();
+}
+
+}  // namespace shardsim

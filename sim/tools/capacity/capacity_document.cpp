@@ -1,0 +1,429 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "sim/config/readable.h"
+#include "sim/tools/assessment/assessment_output.h"
+#include "sim/tools/assessment/uneven_domains_warning.h"
+#include "sim/tools/capacity/capacity.h"
+#include "sim/tools/capacity/challenge_trials.h"
+#include "sim/tools/capacity/sizing_output.h"
+#include "sim/tools/config/resolver.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/run_document.h"
+#include "sim/tools/search/cluster_size.h"
+#include "sim/tools/stats/slo.h"
+#include "sim/tools/summary/harm_lines.h"
+#include "sim/tools/summary/ranking_summary.h"
+
+namespace shardsim {
+
+namespace {
+
+class CapacityWriter {
+ public:
+  CapacityWriter(const ConfigFile& config, const Capacities& found, const CapacityOptions& options)
+      : config_(config), found_(found), options_(options) {}
+
+  Document write() && {
+    const bool any_limit = found_.best < found_.points.size();
+    doc_ = scenario_setup_summary(config_, found_.points[any_limit ? found_.best : 0].metrics,
+                                  settings_searched_by_capacity(options_));
+    write_slo_and_failure_assumptions();
+    const SizingOutput sizing{config_, found_, options_};
+    DataTable csv = make_results_table(true);
+    if (options_.rate) sizing.append_columns_to(csv);
+    doc_.blank_line()
+        .table(options_.rate ? sizing.table() : make_results_table(false), TableIn::all_but_csv)
+        .table(std::move(csv), TableIn::csv);
+    if (options_.rate) doc_.note(sizing.legend());
+    doc_.note(format_counted_noun(options_.seeds, "seed") +
+              (any_limit || is_quick_sizing(config_, options_) ? describe_precision() : ""));
+    doc_.append(legend_document(names_.legend())).blank_line();
+    if (any_limit && !has_challenges_) write_best_design_details(found_.points[found_.best]);
+    doc_.blank_line().append(warnings_document(found_.assessment->warnings));
+    for (const SustainedLoad& c : found_.points) {
+      const std::string design = has_multiple_designs() ? " for " + name_in_summary(c) : "";
+      if (c.sized.nodes > 0 && (has_multiple_designs() || !c.error.empty() || omits_minimum_))
+        continue;  // the table names its limit
+      if (!c.error.empty()) {
+        doc_.summary("No result" + design + ": " + c.error);
+      } else if (!c.limiting_challenge.empty()) {
+        const ChallengeStrength strength =
+            options_.rate
+                ? ChallengeStrength{}
+                : strength_at_rate(config_, {c.values, c.limiting_challenge}, c.failing_load);
+        doc_.summary("Limit" + design + ": " + describe_limiting_challenge(c, options_) +
+                     (strength.name.empty() ? "" : "; its strength is " + strength.text));
+      }
+    }
+    doc_.summary(omitted_challenges_line(config_));
+    if (config_.resolution && !config_.resolution->challenges_with_own_load.empty()) {
+      doc_.summary(fmt::format(
+          "Caution: a rate or device count stated in \"{}\" overrides the search's rate there; "
+          "with rate_factor, a challenge follows it",
+          fmt::join(config_.resolution->challenges_with_own_load, "\", \"")));
+    }
+    if (std::ranges::any_of(found_.points, &SustainedLoad::is_estimate))
+      doc_.summary(
+          "Estimate: no run can confirm the limit, because expensive requests are too rare or each "
+          "node gets too few requests");
+    if (any_limit) write_verdict();
+    if (options_.rate) doc_.append(sizing.verdict());
+    return std::move(doc_);
+  }
+
+ private:
+  bool has_multiple_designs() const { return found_.points.size() > 1; }
+
+  const SustainedLoad& result_of(const PointRuns& ranked) const {
+    return *std::ranges::find(found_.points, ranked.values, &SustainedLoad::values);
+  }
+
+  std::string name_in_summary(const SustainedLoad& design) const {
+    if (!has_challenges_) return design_name(design.values);
+    return '"' + names_.name(ranking_.index_of(design.values)) + '"';
+  }
+
+  std::string describe_precision() const {
+    if (!has_challenges_) {
+      return options_.rate ? "; each size suffices under all of them"
+                           : "; ± is a 95% confidence interval";
+    }
+    if (is_quick_sizing(config_, options_))
+      return "; sizes are estimates from short runs (--quick); `run` at a size confirms it";
+    if (options_.rate)
+      return fmt::format("; sizes are within {:g}% (--tolerance)", 100 * options_.tolerance);
+    return fmt::format(
+        "; within {:g}% of the limit (--tolerance), so without headroom; CPU is that in the "
+        "limiting challenge",
+        100 * options_.tolerance);
+  }
+
+  std::string max_throughput_column_title() const {
+    if (has_challenges_) return "highest rate";
+    return options_.objective.empty() ? "max throughput" : "max throughput within the SLO";
+  }
+
+  std::string describe_survived_failure() const {
+    if (has_challenges_) {
+      if (config_.challenges.size() < 2) return " in \"" + config_.first->challenge.name + '"';
+      return fmt::format(" that {} in all {}challenges", options_.rate ? "hold" : "holds",
+                         config_.omitted_challenges.empty() ? "" : "these ");
+    }
+    const Spare& spare = options_.spare;
+    if (!spare.any()) return {};
+    return fmt::format(" with {} down",
+                       spare.zone ? "a zone" : format_counted_noun(spare.nodes, "node"));
+  }
+
+  void write_slo_and_failure_assumptions() {
+    const std::string slo = slo_list_text(options_.objective);
+    if (has_challenges_ && slo.empty()) return;
+    doc_.text("SLO: " + (slo.empty()
+                             ? "none, so the limit is a growing queue or an error rate of 0.1%"
+                             : slo));
+    if (options_.spare.any()) {
+      doc_.text(fmt::format(
+          "Failure: permanent and worst-case, among the {}{}",
+          options_.spare.zone ? "largest zones" : "four most loaded nodes",
+          has_events_ && drops_events_ ? "; the config's events and faults are left out" : ""));
+    }
+    if (found_.waiting_clients) doc_.text("Load: open-loop arrivals replace closed-loop clients");
+  }
+
+  /// The values of the swept settings, then the limit and the utilizations. CSV has the released
+  /// columns and the config's order; other formats have the best design first.
+  DataTable make_results_table(bool csv) const {
+    std::vector<std::string> swept = config_.swept_settings();
+    if (std::ranges::count(swept, kPointName) > 0) swept = {std::string{kPointName}};
+    if (has_challenges_) {
+      std::vector<Selection> designs;
+      for (const SustainedLoad& c : found_.points) designs.push_back(c.values);
+      swept = distinguishing_settings(designs);
+    }
+    DataTable table;
+    for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
+    table.columns.push_back(
+        options_.rate ? TableColumn{"nodes", Align::right}
+                      : TableColumn{max_throughput_column_title(), Align::right, "requests/s"});
+    table.columns.push_back({"max CPU", Align::right, "busiest node"});
+    table.columns.push_back({"mean CPU", Align::right, "mean node"});
+    if (has_challenges_) {
+      table.columns.push_back({"limited by"});
+    } else if (!csv) {
+      table.columns.push_back({"imbalance", Align::right});
+    }
+    const auto add_row = [&](const SustainedLoad& c) {
+      std::vector<TableCell>& row = table.rows.emplace_back();
+      for (const std::string& setting : swept) {
+        const std::string* value = selected_value(c.values, setting);
+        row.emplace_back(value == nullptr ? "-"
+                         : csv            ? value_text(*value)
+                                          : setting_value_label(setting, *value));
+      }
+      std::ranges::move(result_cells(c, csv), std::back_inserter(row));
+      if (!has_challenges_) return;
+      row.resize(table.columns.size(), TableCell{"-"});
+      row.back() = c.limiting_challenge.empty() ? "the minimum size" : c.limiting_challenge;
+      if (c.limiting_challenge.empty() && !options_.rate) row.back() = "-";
+    };
+    if (csv || ranking_.conditions_only) {
+      std::ranges::for_each(found_.points, add_row);
+      return table;
+    }
+    for (const RankedGroup& g : ranking_.groups) {
+      for (const std::size_t d : g.order) {
+        add_row(result_of(ranking_.points[d]));
+      }
+    }
+    return table;
+  }
+
+  std::vector<TableCell> result_cells(const SustainedLoad& design, bool csv) const {
+    if (!design.error.empty()) return {"-"};
+    TableCell limit = NumberCell{kMaxThroughput, design.limit, design.letters};
+    // A unit that the column shares could round the rate up.
+    if (has_challenges_ && !csv) limit = format_rate(design.limit.value);
+    if (options_.rate) {
+      limit =
+          fmt::format("{}{}", design.nodes, !design.letters.empty() ? " " + design.letters : "");
+    }
+    if (csv) {
+      return {limit, readable_percent(design.hottest_utilisation) + " busy",
+              readable_percent(design.mean_utilisation)};
+    }
+    return {limit, NumberCell{kMaxUtilization, {design.hottest_utilisation}},
+            NumberCell{kMeanUtilization, {design.live_utilization}},
+            NumberCell{kImbalance, {design.imbalance()}}};
+  }
+
+  void write_best_design_details(const SustainedLoad& best) {
+    if (options_.rate) {
+      doc_.value("Minimum", fmt::format("{}, with max CPU {} and mean CPU {}",
+                                        format_cluster_size(best.nodes, best.nodes_per_shard),
+                                        format_percent(best.hottest_utilisation),
+                                        format_percent(best.live_utilization)));
+    }
+    if (has_multiple_designs())
+      doc_.value("Details for", design_name(best.values), Verbosity::quiet);
+    const std::string unit = best.nodes_per_shard > 1 ? "shard" : "node";
+    const BusiestPart bottleneck = throughput_bottleneck(best.metrics);
+    const std::string not_nodes =
+        options_.rate || bottleneck.setting.empty() ||
+                !best.breaks_first.starts_with(bottleneck.phrase())
+            ? ""
+            : fmt::format("; more nodes do not help, see {}", bottleneck.setting);
+    doc_.value("Limit",
+               best.breaks_first.empty()
+                   ? "the minimum size for the replication factor and spare nodes"
+                   : (options_.rate ? "with one " + unit + " fewer, " : "at a higher rate, ") +
+                         best.breaks_first + not_nodes,
+               best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
+    doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
+    doc_.value("Routers", describe_routers(best), Verbosity::quiet);
+    doc_.value("Even load", describe_nodes_needed_if_balanced(best), Verbosity::quiet);
+  }
+
+  std::string describe_routers(const SustainedLoad& design) const {
+    const double growth = 1 + design.headroom;
+    const double rate = options_.rate ? options_.rate->per_second : design.limit.value / growth;
+    return describe_router_cores(design.metrics, rate,
+                                 options_.rate ? rate * growth : design.limit.value);
+  }
+
+  std::string format_headroom(const SustainedLoad& design) const {
+    constexpr double kTight = 0.2;
+    if (!std::isfinite(design.headroom)) return {};
+    const char* remark = design.headroom < 0        ? " (overloaded)"
+                         : design.headroom < kTight ? " (tight)"
+                                                    : "";
+    if (options_.rate) {
+      return fmt::format("{} more load until {} saturates{}", format_percent(design.headroom),
+                         throughput_bottleneck(design.metrics).phrase(), remark);
+    }
+    return fmt::format("the limit is {}x the configured {}{}", readable_ratio(1 + design.headroom),
+                       format_rate(design.limit.value / (1 + design.headroom)), remark);
+  }
+
+  std::string describe_nodes_needed_if_balanced(const SustainedLoad& design) const {
+    const std::string nodes =
+        format_cluster_size(design.even_load_nodes, design.nodes_per_shard) + " would do";
+    constexpr double kBalanced = 1.1;
+    if (!(design.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
+    std::vector<std::string> causes;
+    constexpr double kRelevantPart = 0.2;
+    const bool skewed = design.hot_key_excess > kRelevantPart * (design.imbalance() - 1);
+    if (skewed) {
+      const bool trace = value_at(config_.points[0].config, "/workload/trace/file") != nullptr;
+      causes.push_back(fmt::format("key skew (hottest key {}; /workload/{})",
+                                   format_percent(design.hot_key_share),
+                                   trace ? "trace" : "keys/distribution"));
+    }
+    // Placement is no cause where the imbalance is close to its lower bound for any placement.
+    const bool unavoidable =
+        design.nodes_per_shard == 1 && kBalanced * design.metrics["/metrics/hotspot/node/best"] >
+                                           design.metrics["/metrics/hotspot/node/max_over_mean"];
+    if (const std::string uneven = uneven_domains_phrase(design.metrics); !uneven.empty()) {
+      causes.push_back(uneven + " (/cluster/topology)");
+    } else if (!skewed || !unavoidable) {
+      causes.emplace_back("placement (/store/placement)");
+    }
+    if (has_events_ && !drops_events_) causes.emplace_back("possibly events or faults");
+    return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
+  }
+
+  void write_verdict() {
+    const std::string title = options_.rate
+                                  ? "cluster size"
+                                  : max_throughput_column_title() + describe_survived_failure();
+    if (!has_multiple_designs()) {
+      for (const std::string& line : harm_lines(ranking_, names_)) doc_.summary(line);
+      if (!options_.rate)
+        doc_.summary(capitalized(title) + ": " +
+                     format_table_estimate(kMaxThroughput, found_.points[0].limit));
+    } else {
+      for (const RankingLine& line : ranking_lines(ranking_, names_, {title, "--seeds "}).lines) {
+        using Kind = RankingLine::Kind;
+        if (has_challenges_ && line.kind == Kind::caveat) continue;  // "No result" says why
+        // A trade-off would compare designs at different rates. The harms are listed instead, each
+        // with the rate at which it was measured.
+        if (line.kind != Kind::trade_off && (line.kind != Kind::verdict || !options_.rate))
+          doc_.summary(line.text);
+      }
+    }
+    // Nodes alone would favor the designs that need further machines.
+    const auto has_caches = [](const SustainedLoad& c) { return c.sized.caches > 0; };
+    const bool has_other_ranking =
+        has_multiple_designs() && (has_challenges_ || options_.is_configured_rate);
+    if (options_.rate && !has_other_ranking && !omits_minimum_ &&
+        std::ranges::none_of(found_.points, has_caches))
+      write_min_cluster_size();
+  }
+
+  void write_min_cluster_size() {
+    for (const RankedGroup& g : ranking_.groups) {
+      if (!result_of(ranking_.points[g.order[0]]).error.empty()) continue;
+      doc_.summary(fmt::format("{}Fewest nodes for {}{}: {}",
+                               g.conditions.empty() ? "" : "[" + design_name(g.conditions) + "] ",
+                               format_rate(options_.rate->per_second), describe_survived_failure(),
+                               describe_min_cluster_size(g)));
+    }
+  }
+
+  std::string describe_min_cluster_size(const RankedGroup& group) const {
+    const auto sizes = [&](const std::vector<std::size_t>& designs) {
+      std::vector<std::string> items;
+      for (const std::size_t d : designs) {
+        if (ranking_.flags[d] != DesignFlag::none && d != group.order[0]) continue;
+        const PointRuns& p = ranking_.points[d];
+        const std::string nodes =
+            format_cluster_size(result_of(p).nodes, result_of(p).nodes_per_shard);
+        items.push_back(has_multiple_designs()
+                            ? design_name(p.values, group.conditions) + " (" + nodes + ")"
+                            : nodes);
+      }
+      return fmt::format("{}", fmt::join(items, "; "));
+    };
+    const Contest& c = group.contest;
+    if (ranking_.flags[group.order[0]] == DesignFlag::baseline)
+      return "only the baseline passes: " + sizes(group.order);
+    if (has_multiple_designs() && ranking_.are_all_flagged(group))
+      return "no design passes; closest: " + sizes(group.order);
+    if (!c.rival) return sizes(group.order);
+    if (c.result == Contest::Result::winner) {
+      return sizes(c.leaders) + ", ahead of " + sizes({*c.rival});
+    }
+    if (c.result == Contest::Result::tie) {
+      return fmt::format("tie, within {:g}%: {}{}", 100 * config_.matters, sizes(c.leaders),
+                         c.beaten ? "; ahead of " + sizes({*c.beaten}) : "");
+    }
+    if (is_unconfirmed(ranking_.points[c.leaders[0]], c.metric))
+      return "no winner among the estimates: " + sizes(c.leaders);
+    return fmt::format("inconclusive with {} seeds: {}; try --seeds {}", options_.seeds,
+                       sizes(c.leaders), 4 * options_.seeds);
+  }
+
+  const ConfigFile& config_;
+  const Capacities& found_;
+  const CapacityOptions& options_;
+  const bool has_challenges_{config_.first->challenge.on};
+  /// Whether the verdict leaves the bare minimum to the table, so that it has one node count.
+  const bool omits_minimum_{has_challenges_ &&
+                            (options_.is_configured_rate || is_quick_sizing(config_, options_))};
+  const bool has_events_{!config_.first->has_static_cluster_and_placement()};
+  /// See LoadTest::spare.
+  const bool drops_events_{options_.spare.any() && options_.objective.empty()};
+  const Ranking& ranking_{found_.assessment->ranking};
+  const DesignNames names_{has_challenges_ ? DesignNames{ranking_}
+                                           : DesignNames::released(ranking_)};
+  Document doc_;
+};
+
+/// Describes the gain from more nodes: "7 to 8 nodes add little throughput over 6; 9 nodes add
+/// 50.1%".
+std::string describe_larger_cluster_sizes(const std::vector<OtherSize>& sizes,
+                                          std::uint32_t nodes_per_shard) {
+  if (sizes.empty()) return {};
+  const OtherSize& last = sizes.back();
+  const std::uint32_t plateau_end = last.nodes - (last.helps ? nodes_per_shard : 0);
+  const std::string gain = format_percent(last.rate_per_s / sizes[0].rate_per_s - 1);
+  return fmt::format(
+      "{}{} add little throughput over {}{}",
+      plateau_end > sizes[1].nodes ? fmt::format("{} to ", sizes[1].nodes / nodes_per_shard) : "",
+      format_cluster_size(plateau_end, nodes_per_shard), sizes[0].nodes / nodes_per_shard,
+      last.helps
+          ? fmt::format("; {} add {}", format_cluster_size(last.nodes, nodes_per_shard), gain)
+          : "");
+}
+
+std::string describe_service_time_sensitivity(const std::vector<CostEffect>& costs,
+                                              const SustainedLoad& best) {
+  constexpr std::size_t kMaxListed = 3;
+  std::vector<std::string> effects;
+  for (const CostEffect& c : costs) {
+    if (effects.size() == kMaxListed) break;
+    effects.push_back(fmt::format("{} if {} ({}, {}) doubles",
+                                  format_rate(best.limit.value * c.if_twice), c.name, c.what,
+                                  format_duration(seconds(c.cost))));
+  }
+  if (effects.empty()) return {};
+  return fmt::format("{}; see {}", fmt::join(effects, "; "), kServiceTimesSetting);
+}
+
+}  // namespace
+
+std::string describe_limiting_challenge(const SustainedLoad& design,
+                                        const CapacityOptions& options) {
+  if (design.limiting_challenge.empty()) return {};
+  return fmt::format(
+      "\"{}\" fails {}: {}", design.limiting_challenge,
+      options.rate ? "with " + format_cluster_size(design.failing_load, design.nodes_per_shard)
+                   : "at " + format_rate(design.failing_load),
+      design.breaks_first);
+}
+
+Document further_searches_document(const Capacities& found) {
+  Document doc;
+  if (found.best >= found.points.size()) return doc;
+  const SustainedLoad& best = found.points[found.best];
+  if (const auto& down = found.one_down) {
+    const std::string nodes =
+        fmt::format("{} ({} more{})", format_cluster_size(down->nodes, best.nodes_per_shard),
+                    down->more, best.nodes_per_shard > 1 ? " nodes" : "");
+    // A max throughput may have been tested at kJustBelowBound.
+    const std::string load = best.nodes > 0 ? "the same load" : "a load within 3% of that";
+    doc.value("One node down", load + " needs " + (down->more == 0 ? "no more nodes" : nodes));
+  }
+  return doc.value("Other sizes", describe_larger_cluster_sizes(found.sizes, best.nodes_per_shard))
+      .value("Sensitivity", describe_service_time_sensitivity(found.costs, best));
+}
+
+Document capacity_document(const ConfigFile& config, const Capacities& found,
+                           const CapacityOptions& options) {
+  return CapacityWriter{config, found, options}.write().blank_line().append(
+      further_searches_document(found));
+}
+
+}  // namespace shardsim

@@ -1,0 +1,216 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <span>
+
+#include "sim/config/json_value.h"
+#include "sim/tools/assessment/assessment_output.h"
+#include "sim/tools/capacity/capacity.h"
+#include "sim/tools/capacity/sizing_output.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/search/load_probe.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr std::size_t kCurveSeeds = 3;
+/// The loads of a latency-throughput curve, as fractions of max throughput; denser where latency
+/// rises.
+constexpr std::array kCurveLoads{0.1, 0.35, 0.6, 0.75, 0.85, 0.92, 0.97, 1.0, 1.03, 1.08, 1.15};
+
+Numbers median_latencies(std::span<const Numbers> runs) {
+  Numbers all;
+  for (const auto& [metric, unused] : runs[0]) {
+    const bool shown = metric.ends_with("/latency_us/p50") || metric.ends_with("/latency_us/p99");
+    if (!shown || !metric.starts_with("/metrics/ops/")) continue;
+    std::vector<double> values;
+    for (const Numbers& run : runs) {
+      const auto found = run.find(metric);
+      if (found != run.end() && !std::isnan(found->second)) values.push_back(found->second);
+    }
+    if (values.empty()) continue;
+    std::ranges::sort(values);
+    all.emplace(metric, values[values.size() / 2]);
+  }
+  return all;
+}
+
+using Json = nlohmann::ordered_json;
+
+/// A design's name, and its error if it has no limit.
+Json capacity_design_json(const SustainedLoad& result) {
+  Json design{{"name", result.values.empty() ? "the cluster" : selection_text(result.values)}};
+  if (!result.error.empty()) design["error"] = result.error;
+  return design;
+}
+
+/// A design's max throughput with its confidence interval, or its minimum node count, where `low`
+/// suffices under one seed and `high` under all.
+Json max_throughput_or_min_nodes_json(const SustainedLoad& result) {
+  const bool nodes = result.nodes > 0;
+  const double value = nodes ? result.nodes : result.limit.value;
+  const double low = nodes ? std::ranges::min(result.limits.values) : value - result.limit.within;
+  return {{"value", json_of_number(value)},
+          {"low", json_of_number(low)},
+          {"high", json_of_number(nodes ? value : value + result.limit.within)}};
+}
+
+void add_challenges_to_design_json(const SustainedLoad& result, bool varies_nodes, Json& design) {
+  const char* load = varies_nodes ? "nodes" : "rate_per_s";
+  if (!varies_nodes && result.error.empty()) {
+    design[load]["low"] = json_of_number(result.limit.value);
+    design[load]["high"] = json_of_number(result.failing_load);
+  }
+  design["even_load_nodes"] = nullptr;
+  design["limiting_challenge"] =
+      result.limiting_challenge.empty() ? Json() : Json(result.limiting_challenge);
+  design["fails_at"] = json_of_number(result.failing_load);
+  for (const ChallengeTrial& trial : result.challenge_trials) {
+    design["trials"].push_back({{"challenge", trial.challenge},
+                                {"replication", trial.seed},
+                                {load, json_of_number(trial.load)},
+                                {"holds", trial.failure.empty()},
+                                {"utilization", json_of_number(trial.utilization)},
+                                {"reason", trial.failure},
+                                {"screened", trial.is_screened}});
+  }
+}
+
+}  // namespace
+
+std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
+                                                const std::vector<LoadLimit>& limits,
+                                                const LoadCurveOptions& options) {
+  std::vector<LoadProbe> probes;
+  for (const LoadLimit& limit : limits) {
+    const JsonValue& given = config.points[limit.point].config;
+    probes.emplace_back(options.events ? given : config_without_events(given), config.file,
+                        config.folder, *config.registries);
+  }
+  const std::size_t seeds = limits.empty() ? 1 : std::min(kCurveSeeds, limits[0].seeds.size());
+  // With an SLO, runs are as long as the search's, so the curve crosses it at the same rate.
+  const LoadTestShape shape = options.events ? LoadTestShape{.measures_tail = true}
+                                             : LoadTestShape{.precision = kCoarsePrecision};
+  std::vector<RunRequest> requests;
+  for (std::size_t design = 0; design < limits.size(); ++design) {
+    for (const double load : kCurveLoads) {
+      for (std::uint32_t seed = 0; seed < seeds; ++seed) {
+        const double rate = load * limits[design].seeds[seed];
+        const auto run = [=, &probes](const RunOptions&) {
+          return probes[design].run(rate, seed, shape);
+        };
+        requests.push_back({fmt::format("{} {}", design, load), seed, run});
+      }
+    }
+  }
+  Runner runner{{.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}};
+  runner.plan_runs(static_cast<double>(requests.size()));
+  std::vector<Numbers> runs;
+  for (const RunRecord* run : runner.run(requests)) {
+    if (!run->has_metrics()) throw_error(*run);
+    runs.push_back(run->metrics.numbers());
+  }
+  std::vector<std::vector<LoadPoint>> curves(limits.size());
+  for (std::size_t i = 0; i < runs.size(); i += seeds) {
+    const std::size_t design = i / seeds / kCurveLoads.size();
+    curves[design].push_back(
+        {.rate_per_s = kCurveLoads[i / seeds % kCurveLoads.size()] * limits[design].rate_per_s,
+         .latencies = median_latencies({&runs[i], seeds})});
+  }
+  return curves;
+}
+
+Json capacity_json(const ConfigFile& config, const Capacities& found,
+                   const CapacityOptions& options, const std::vector<std::string>& summary) {
+  Json all{{"name", config.name}, {"objective", found.objective}};
+  const SizingOutput sizing{config, found, options};
+  for (const SustainedLoad& c : found.points) {
+    Json& design = all["strategies"].emplace_back(capacity_design_json(c));
+    design[options.rate ? "nodes" : "rate_per_s"] = max_throughput_or_min_nodes_json(c);
+    design["letters"] = c.letters;
+    design["breaks_first"] = c.breaks_first;
+    design["hottest_utilisation"] = json_of_number(c.hottest_utilisation);
+    design["mean_utilisation"] = json_of_number(c.mean_utilisation);
+    design["live_utilisation"] = json_of_number(c.live_utilization);
+    design["even_load_nodes"] = c.error.empty() ? Json(c.even_load_nodes) : Json();
+    design["headroom"] = json_of_number(c.headroom);
+    if (c.is_estimate) design["estimate"] = true;
+    if (c.nodes_per_shard > 1) design["nodes_per_shard"] = c.nodes_per_shard;
+    if (const auto cores = c.metrics.find(kRouterCores))
+      design["router_cores"] = json_of_number(*cores);
+    if (!c.broken_limits.empty()) design["broken_limits"] = c.broken_limits;
+    if (config.first->challenge.on)
+      add_challenges_to_design_json(c, options.rate.has_value(), design);
+    if (options.rate) design["sized"] = sizing.json_of(c);
+  }
+  if (config.first->challenge.on) {
+    all["challenges"] = config.challenges;
+    all["omitted_challenges"] = config.omitted_challenges;
+    all["impossible_challenges"] = config.notes.impossible_challenges;
+    all["notes"] = config.notes.lines;
+    all["tolerance"] = options.tolerance;
+  }
+  for (const char* key : {"even_load_nodes", "headroom"}) {
+    all[key] = found.best < found.points.size() ? all["strategies"][found.best][key] : Json();
+  }
+  if (!options.spare.any()) {
+    Json& down = all["with_one_node_down"];  // null if it is unknown
+    if (found.one_down) down = {{"nodes", found.one_down->nodes}, {"more", found.one_down->more}};
+  }
+  all["costs"] = Json::array();
+  for (const CostEffect& c : found.costs) {
+    all["costs"].push_back({{"setting", fmt::format("{}/{}", kServiceTimesSetting, c.name)},
+                            {"cost_s", json_of_number(seconds(c.cost))},
+                            {"rate_if_twice", json_of_number(c.if_twice)}});
+  }
+  all["summary"] = summary;
+  all["answer"] = as_sentences(summary);
+  all["best"] = found.best < found.points.size() ? Json(found.best) : Json();
+  all["assessment"] = assessment_json(*found.assessment);
+  return all;
+}
+
+Json load_curves_json(const ConfigFile& config, const Capacities& found,
+                      const CapacityOptions& options) {
+  Json bounds = Json::array();
+  for (const Expectation& e : options.objective) {
+    const std::vector<std::string> steps = split_json_pointer(e.metric);
+    const bool latency = steps.size() == 5 && steps[1] == "ops" && steps[3] == "latency_us";
+    if (!latency || !e.at_most) continue;
+    bounds.push_back({{"operation", unescape_pointer_segment(steps[2])},
+                      {"percentile", steps[4]},
+                      {"at_most", *e.at_most}});
+  }
+  Json designs = Json::array();
+  std::vector<LoadLimit> limits;
+  for (std::size_t i = 0; i < found.points.size(); ++i) {
+    const SustainedLoad& c = found.points[i];
+    Json& design = designs.emplace_back(capacity_design_json(c));
+    design["curve"] = Json::array();
+    if (!c.error.empty()) continue;
+    design["limit"] = max_throughput_or_min_nodes_json(c);
+    limits.push_back({i * config.replications, c.limit.value, c.limits.values});
+  }
+  const bool events = !options.objective.empty();
+  const auto curves = load_curves(config, limits, {events, options.jobs, options.progress});
+  for (std::size_t i = 0; i < curves.size(); ++i) {
+    for (const LoadPoint& at : curves[i]) {
+      Json latencies = Json::object();
+      for (const auto& [metric, us] : at.latencies) {
+        const std::vector<std::string> steps = split_json_pointer(metric);
+        latencies[steps[2]][steps[4]] = json_of_number(us);
+      }
+      designs[limits[i].point / config.replications]["curve"].push_back(
+          {{"rate_per_s", json_of_number(at.rate_per_s)}, {"latency_us", std::move(latencies)}});
+    }
+  }
+  return {{"today", json_of_number(LoadProbe{config, 0}.rate())},
+          {"bounds", std::move(bounds)},
+          {"designs", std::move(designs)}};
+}
+
+}  // namespace shardsim

@@ -1,0 +1,224 @@
+#include "sim/tools/capacity/sizing_output.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <nlohmann/json.hpp>
+#include <tuple>
+
+#include "sim/config/json_text.h"
+#include "sim/config/readable.h"
+#include "sim/tools/capacity/challenge_trials.h"
+#include "sim/tools/config/point_challenges.h"
+#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/search/cluster_size.h"
+
+namespace shardsim {
+
+namespace {
+
+std::string machine_count_text(double count) {
+  return count > 0 ? format_with_thousands_separators(count, 1) : "-";
+}
+
+std::string size_limit_text(const SizedCluster& sized) {
+  if (sized.limit.empty()) return sized.nodes > 0 ? "the minimum size" : "-";
+  return sized.limit + (sized.challenge.empty() ? "" : " in \"" + sized.challenge + '"');
+}
+
+std::string brief_size_limit_text(const SizedCluster& sized) {
+  if (sized.limit.empty() || sized.challenge.empty()) return size_limit_text(sized);
+  return (sized.limit == "disk space"          ? "disk"
+          : sized.limit == "disk"              ? "disk I/O"
+          : sized.limit == "network interface" ? "network"
+                                               : sized.limit) +
+         ": " + sized.challenge;
+}
+
+std::string fullest_node_line(const SizedCluster& sized) {
+  if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
+  return fmt::format("The fullest node stores {}{}", readable_bytes(sized.fullest_node_bytes),
+                     std::isnan(sized.space_utilization)
+                         ? "; space was not checked (--set disk=4TB does)"
+                         : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
+                                       std::ceil(100 * sized.space_utilization)));
+}
+
+/// The swept values that its name does not stand for.
+Selection values_beside_design_name(const SustainedLoad& design, const Capacities& found) {
+  std::vector<Selection> all;
+  for (const SustainedLoad& other : found.points) all.push_back(other.values);
+  const std::vector<std::string> settings = distinguishing_settings(all);
+  Selection values = design.values;
+  std::erase_if(values, [&](const auto& v) {
+    return v.first == kPointName || std::ranges::count(settings, v.first) == 0;
+  });
+  return values;
+}
+
+}  // namespace
+
+SizingOutput::SizingOutput(const ConfigFile& config, const Capacities& found,
+                           const CapacityOptions& options)
+    : config_(config), found_(found), options_(options) {}
+
+std::string SizingOutput::name_of(const SustainedLoad& design) const {
+  const std::string* name = selected_value(design.values, kPointName);
+  if (name == nullptr) return design.values.empty() ? "" : design_name(design.values);
+  const Selection others = values_beside_design_name(design, found_);
+  return value_text(*name) + (others.empty() ? "" : ", " + conditions_name(others));
+}
+
+ChallengeStrength SizingOutput::limiting_strength(const SustainedLoad& design) const {
+  if (options_.rate && !options_.is_configured_rate)
+    return strength_at_rate(config_, {design.values, design.sized.challenge},
+                            options_.rate->per_second);
+  const auto& strengths = config_.notes.strengths;
+  const auto found = strengths.find(with_challenge_name(design.values, design.sized.challenge));
+  return found == strengths.end() ? ChallengeStrength{} : found->second;
+}
+
+DataTable SizingOutput::table() const {
+  std::vector<const SustainedLoad*> designs;
+  for (const SustainedLoad& design : found_.points) designs.push_back(&design);
+  std::ranges::stable_sort(designs, {}, [](const SustainedLoad* d) {
+    return std::tuple{d->sized.nodes == 0, std::fmax(d->sized.price, 0), d->sized.cores};
+  });
+  DataTable table;
+  table.rows.resize(designs.size());
+  const auto add = [&](const char* title, Align align,
+                       const std::function<std::string(const SustainedLoad*)>& text_of) {
+    const bool is_empty = std::ranges::all_of(
+        designs, [&](const auto* d) { return text_of(d).empty() || text_of(d) == "-"; });
+    if (is_empty && title != std::string_view{"nodes"}) return;
+    table.columns.push_back({title, align});
+    for (std::size_t i = 0; i < designs.size(); ++i)
+      table.rows[i].emplace_back(text_of(designs[i]));
+  };
+  const auto add_count = [&](const char* title, auto SizedCluster::*count) {
+    add(title, Align::right, [&](const auto* d) { return machine_count_text(d->sized.*count); });
+  };
+  add("design", Align::left, [this](const auto* d) { return name_of(*d); });
+  add_count("nodes", &SizedCluster::nodes);
+  add_count("caches", &SizedCluster::caches);
+  add_count("routers", &SizedCluster::routers);
+  if (std::isnan(designs[0]->sized.price)) add_count("cores", &SizedCluster::cores);
+  add_count("price", &SizedCluster::price);
+  add_count("normal", &SizedCluster::normal_nodes);
+  add("minimum", Align::right,
+      [](const auto* d) { return machine_count_text(d->sized.is_estimate ? 0 : d->nodes); });
+  add("limited by", Align::left, [](const auto* d) { return brief_size_limit_text(d->sized); });
+  return table;
+}
+
+std::string SizingOutput::legend() const {
+  const bool has_normal =
+      std::ranges::any_of(found_.points, [](const auto& d) { return d.sized.normal_nodes > 0; });
+  return fmt::format(
+      "nodes: with {:g}% headroom (--set headroom), in even zones{}{}",
+      100 * config_.notes.headroom, has_normal ? "; normal: the same without the challenges" : "",
+      is_quick_sizing(config_, options_) ? "" : "; minimum: without headroom or even zones");
+}
+
+nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const {
+  const SizedCluster& sized = design.sized;
+  const auto if_sized = [&](double value) { return json_of_number(sized.nodes > 0 ? value : NAN); };
+  const ChallengeStrength strength = limiting_strength(design);
+  return {{"nodes", if_sized(sized.nodes)},
+          {"caches", if_sized(sized.caches)},
+          {"routers", if_sized(sized.routers)},
+          {"cores", if_sized(sized.cores)},
+          {"price", if_sized(sized.price)},
+          {"normal_nodes", sized.normal_nodes > 0 ? json_of_number(sized.normal_nodes) : nullptr},
+          {"limit", sized.limit},
+          {"challenge", sized.challenge},
+          {"strength", strength.name.empty() ? "" : strength.assignment()},
+          {"fullest_node_bytes", if_sized(sized.fullest_node_bytes)},
+          {"space_utilization", if_sized(sized.space_utilization)},
+          {"recommended", sized.is_recommended},
+          {"estimate", sized.is_estimate}};
+}
+
+void SizingOutput::append_columns_to(DataTable& csv) const {
+  const std::size_t width = csv.columns.size();
+  for (std::size_t i = 0; i < found_.points.size(); ++i) {
+    const nlohmann::ordered_json members = json_of(found_.points[i]);
+    csv.rows[i].resize(width, TableCell{""});
+    for (const auto& [name, value] : members.items()) {
+      if (i == 0) csv.columns.push_back({"sized." + name});
+      csv.rows[i].emplace_back(value.is_string() ? value.get<std::string>()
+                               : value.is_null() ? ""
+                                                 : json_text(value));
+    }
+  }
+}
+
+std::string SizingOutput::recommendation(const SustainedLoad& design) const {
+  const SizedCluster& sized = design.sized;
+  std::vector<std::string> machines{format_cluster_size(sized.nodes, design.nodes_per_shard)};
+  if (sized.zones > 1) machines[0] += fmt::format(" ({} per zone)", sized.nodes / sized.zones);
+  if (sized.caches > 0) machines.push_back(format_counted_noun(sized.caches, "cache"));
+  if (sized.routers > 0) machines.push_back(format_counted_noun(sized.routers, "router"));
+  const std::string name = name_of(design);
+  return fmt::format("Recommended for {} with {:g}% headroom: {}{}, limited by {}{}",
+                     format_rate(options_.rate->per_second), 100 * config_.notes.headroom,
+                     name.empty() ? "" : '"' + name + "\" on ", join_with_and(machines),
+                     size_limit_text(sized), sized.is_estimate ? " (estimate)" : "");
+}
+
+/// What helps where more nodes do not; empty if that is unknown.
+std::string SizingOutput::what_would_help(const SustainedLoad& design) const {
+  const std::string& limit = design.sized.limit;
+  std::vector<std::string> ways;
+  if (limit == "CPU") ways.emplace_back("more cores per node");
+  if (limit == "disk space" || limit == "memory" || limit == "stored data")
+    ways.emplace_back("more space per node, or a design that splits its largest partition key");
+  if (const ChallengeStrength strength = limiting_strength(design); strength.is_of_workload)
+    ways.push_back("a lower " + strength.name);
+  return fmt::format("{}", fmt::join(ways, ", or "));
+}
+
+std::string SizingOutput::run_command(const SustainedLoad& design) const {
+  if (options_.run_command.empty() || options_.spare.any()) return {};
+  std::string command = "  " + options_.run_command;
+  if (const std::string* name = selected_value(design.values, kPointName))
+    command += " --design " + quote_for_shell(parse_json(*name, "").text);
+  for (const auto& [setting, value] : values_beside_design_name(design, found_)) {
+    if (setting != "/cluster/nodes") command += " --set " + quote_for_shell(setting + "=" + value);
+  }
+  command += fmt::format(" --set nodes={}", design.sized.nodes);
+  return command + (design.sized.has_searched_caches
+                        ? fmt::format(" --set store.caches.count={}", design.sized.caches)
+                        : "");
+}
+
+Document SizingOutput::verdict() const {
+  Document doc;
+  std::vector<std::string> strengths;
+  for (const SustainedLoad& design : found_.points) {
+    const ChallengeStrength strength = limiting_strength(design);
+    if (!strength.name.empty() && !design.sized.limit.empty())
+      append_unique(strengths, strength.text);
+    const std::string ways = what_would_help(design);
+    if (design.sized.nodes > 0 || design.sized.limit.empty() || (design.nodes == 0 && ways.empty()))
+      continue;
+    const std::string name = name_of(design);
+    doc.summary(fmt::format(
+        "No size {}{}{}", design.nodes > 0 || design.sized.is_estimate ? "has headroom" : "holds",
+        name.empty() ? "" : " for \"" + name + '"', ways.empty() ? "" : "; try " + ways));
+  }
+  if (!strengths.empty()) doc.summary("Strengths: " + join_with_commas(strengths));
+  for (const SustainedLoad& design : found_.points) {
+    if (design.sized.is_recommended)
+      doc.blank_line()
+          .summary(recommendation(design))
+          .summary(fullest_node_line(design.sized))
+          .verbatim(run_command(design));
+  }
+  return doc;
+}
+
+}  // namespace shardsim

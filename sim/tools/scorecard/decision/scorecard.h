@@ -1,0 +1,141 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/tools/scorecard/decision/challenge_strength.h"
+#include "sim/tools/stats/point_runs.h"
+
+// Every design against every challenge, and the rule that recommends one:
+//
+// 1. The simplest design that holds in every challenge with the wanted headroom.
+// 2. Otherwise, of those that hold, the one with the most headroom. It is *tight*.
+// 3. Otherwise none. The *closest* is the one with the fewest failed or skipped cells; ties go to
+//    one that loses no data, then to fewer errors, then to the simplest.
+//
+// With several seeds, a design must hold under each, and its worst seed counts.
+
+namespace shardsim {
+
+inline constexpr double kWantedHeadroom = 0.2;
+
+/// What a verdict must say about how the config was fitted to the cluster; see ProblemFit.
+struct ProblemNotes {
+  std::vector<std::string> lines{};
+  std::vector<std::string> impossible_challenges{};
+  /// The line `Cause:` of each point whose failover outlasts its time to adapt.
+  std::map<Selection, std::string> slow_failovers{};
+  /// The points whose challenge only strikes caches, of which their design has none.
+  std::set<Selection> inapplicable{};
+  std::set<Selection> with_fresh_reads{};  ///< the points whose settings guarantee them
+  double headroom{kWantedHeadroom};
+  std::map<Selection, ChallengeStrength> strengths{};  ///< by point
+  std::vector<std::string> by_simplicity{};            ///< the names of the designs
+  bool large_keys_store_more{};
+  bool is_quick{};
+  std::optional<BreakingPoint> breaking_point{};
+  std::set<std::string> with_own_times{};     ///< the challenges that screening must not shorten
+  std::set<std::string> common_challenges{};  ///< the built-in ones with unchanged events
+
+  /// The place of a point's design in `by_simplicity`; those without one come last.
+  std::size_t complexity_of(const Selection& point) const;
+};
+
+/// One design in one challenge. The values are those of `run`.
+struct ScorecardCell {
+  /// Of several seeds, the last of these counts.
+  enum class State : std::uint8_t {
+    skipped,  ///< not run, because the design fails under normal load, or by --quick
+    holds,
+    no_result,  ///< a run ended with an error
+    fails
+  };
+  State state{};
+  std::optional<std::size_t> point{};  ///< its index in Ranking::points, if it has a result
+  const RunRecord* run{};              ///< the worst seed's; null without a result
+  std::size_t failed_seeds{};
+  /// Of the most loaded resource that serves requests, in the window, or of the fullest disk.
+  double utilization{std::numeric_limits<double>::quiet_NaN()};
+  std::string resource{};  ///< its ResourceDescription::name, "disk_space" or "memory_space"
+  double errors{};         ///< the error rate in the window
+  double errors_before{};  ///< the error rate while it adapts; the highest of any seed
+  bool loses_data{};
+  std::string brief_reason{};  ///< why it fails, in about ten columns: "30% errors"
+  std::string reason{};        ///< all that fails, in full
+  /// Set if it fails with capacity to spare, while its failover outlasts the time to adapt.
+  std::string cause{};
+  /// A join, leave or rebuild may take all spare capacity, so such a cell needs no headroom.
+  bool is_streaming{};
+  bool is_applicable{true};  ///< see ProblemNotes
+  bool guarantees_fresh_reads{};
+  double max_utilization{1 - kWantedHeadroom};
+  ChallengeStrength strength{};
+  bool is_screened{};  ///< under any seed; see RunRecord
+
+  bool holds() const { return state == State::holds; }
+  /// Space needs headroom even while data moves, so a streaming cell becomes one of its space, if
+  /// that is limited.
+  ScorecardCell for_headroom() const;
+  bool has_headroom() const;
+  bool is_limited_by_caches() const { return resource == "caches" || resource == "cache_network"; }
+  /// "CPU", "disk space"
+  std::string resource_noun() const;
+};
+
+struct ScoredDesign {
+  Selection values{};                  ///< its swept values, without the challenge
+  std::vector<ScorecardCell> cells{};  ///< for each of Scorecard::challenges
+  bool holds{};                        ///< in every challenge
+  /// The index of its first failed challenge or, if it holds, of that with the least headroom.
+  /// A streaming or inapplicable cell is that one only if all are.
+  std::size_t limiting{};
+  bool is_baseline{};        ///< see RankingCriteria::baseline
+  std::size_t complexity{};  ///< its place in the scorecard, the simplest first
+
+  double headroom() const { return 1 - cells[limiting].for_headroom().utilization; }
+  bool has_headroom() const { return cells[limiting].has_headroom(); }
+};
+
+/// The designs and challenges of one workload and cluster size, in the order of the config.
+struct Scorecard {
+  /// `by_metric`: some design holds, and RankingCriteria::rank_by chooses among those that do.
+  enum class Result : std::uint8_t { recommended, tight, none_holds, by_metric };
+  Selection conditions{};  ///< the other swept conditions and the size; usually empty
+  std::vector<std::string> challenges{};
+  std::vector<ScoredDesign> designs{};
+  Result result{};
+  std::size_t chosen{};              ///< the index of the recommended design, or of the closest
+  std::vector<std::size_t> order{};  ///< all indices by the same rule, `chosen` first
+
+  bool recommends() const { return result == Result::recommended || result == Result::tight; }
+  /// The simplest design that lacks headroom only in workload challenges with a strength, unless a
+  /// simpler one has headroom.
+  std::optional<std::size_t> simplest_for_weaker_challenges() const;
+};
+
+/// The cell of one run, with the verdict that judge_challenge() has stored in it.
+ScorecardCell judge_challenge_run(const RunRecord& run, double headroom = kWantedHeadroom);
+
+/// What a config adds to the rule.
+struct ScorecardCriteria {
+  const ProblemNotes& notes;
+  std::vector<std::string> condition_settings{};  ///< their values get a scorecard each
+  Selection baseline{};                           ///< see RankingCriteria
+  std::string unswept_challenge{};                ///< likewise
+  bool ranks_by_metric{};
+};
+
+/// `runs` includes those without a result, and `points` groups the others. Empty unless the points
+/// are challenges.
+std::vector<Scorecard> scorecards_of(std::span<const RunRecord> runs,
+                                     std::span<const PointRuns> points,
+                                     const ScorecardCriteria& criteria);
+
+}  // namespace shardsim

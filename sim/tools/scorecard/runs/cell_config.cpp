@@ -1,0 +1,89 @@
+#include "sim/tools/scorecard/runs/cell_config.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "sim/tools/config/workload_shorthands.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/ranking/design_names.h"
+
+namespace shardsim {
+
+ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
+                                SweepValues trial) {
+  ConfigOverrides overrides{
+      .set = config.set, .seed = {}, .built_in = true, .trial = std::move(trial)};
+  overrides.set.insert(overrides.set.end(), set.begin(), set.end());
+  // The text of a result has its challenge applied; the file also has the settings as given.
+  if (config.resolved) return load_config(config.file, overrides, *config.registries);
+  const auto file = config.folder / std::filesystem::path{config.file}.filename();
+  return config_from_text(config.text, file.string(), overrides, *config.registries);
+}
+
+ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
+                          std::vector<std::string> set, const SweepValues& trial) {
+  if (!config.challenges.empty()) {
+    set.push_back(fmt::format("/select/challenges=[{}]",
+                              compact_json_text(JsonValue::of_string(cell.challenge))));
+  }
+  // Another design may be invalid at this size.
+  if (const std::string* name = selected_value(cell.design, kPointName))
+    set.push_back(fmt::format("/select/designs=[{}]", *name));
+  ConfigFile changed = config_with_settings(config, set, trial);
+  const auto identity = [&](Selection values) {
+    std::erase_if(values,
+                  [&](const auto& v) { return find_swept_value(trial, v.first) != nullptr; });
+    return without_challenge(values);
+  };
+  for (std::size_t i = 0; i < changed.runs(); i += changed.replications) {
+    if (changed.runs() > changed.replications &&
+        identity(changed.points[i].values) != identity(cell.design))
+      continue;
+    changed.points = {replicated(changed.points[i], cell.seed)};
+    return changed;
+  }
+  throw RunError(fmt::format("{}: the search overrides what distinguishes \"{}\"", config.file,
+                             design_name(cell.design)));
+}
+
+ChallengeStrength strength_at_rate(const ConfigFile& config, const CellOfConfig& cell,
+                                   double per_s) {
+  if (config.notes.strengths.empty() || cell.challenge.empty()) return {};
+  try {
+    ConfigFile changed = config_of_cell(
+        config, cell, {}, {{kRateTarget, JsonValue::of_number(fmt::format("{}", per_s))}});
+    return changed.notes.strengths[changed.points[0].values];
+  } catch (const UsageError&) {
+    return {};
+  }
+}
+
+std::size_t runs_per_design(const ConfigFile& config) {
+  return std::max<std::size_t>(config.challenges.size(), 1) * config.replications;
+}
+
+void require_at_most_one_challenge(const ConfigFile& config, const std::string& command) {
+  if (config.challenges.size() < 2) return;
+  throw UsageError(
+      fmt::format("{}: {} tests one challenge at a time; add --challenge with one of \"{}\". `run` "
+                  "shows which of them limits each design",
+                  config.file, command, fmt::join(config.challenges, "\", \"")));
+}
+
+std::string omitted_challenges_line(const ConfigFile& config) {
+  std::vector<std::string> sentences = config.notes.lines;
+  if (!config.omitted_challenges.empty()) {
+    sentences.push_back(
+        fmt::format("Tested only in \"{}\"; a design may still fail the {}",
+                    fmt::join(config.challenges, "\", \""),
+                    format_counted_noun(static_cast<double>(config.omitted_challenges.size()),
+                                        "other challenge")));
+  }
+  return fmt::format("{}", fmt::join(sentences, ". "));
+}
+
+}  // namespace shardsim

@@ -1,0 +1,88 @@
+#include "sim/tools/scorecard/runs/screening.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "sim/config/quantities.h"
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/certain_overload.h"
+#include "sim/scenario/growth_watch.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Failovers and batch jobs are no faster at a higher rate, and traces have fixed timestamps.
+bool needs_full_length(const Point& point, const Scenario& scenario) {
+  const auto is_sent_batch = [&](const Operation& o) {
+    return o.is_batch && scenario.workload().may_have(o.name);
+  };
+  return point.closed_loop || point.has_controller || !scenario.content_hash().empty() ||
+         std::ranges::any_of(scenario.events, &EventConfig::makes_nodes_unreachable) ||
+         std::ranges::any_of(scenario.operations(), is_sent_batch);
+}
+
+bool may_need_time_to_adapt(const Point& cell) {
+  return value_at(cell.config, "/store/mitigations") != nullptr;
+}
+
+bool is_far_from_bounds(const ChallengeOutcome& outcome) {
+  constexpr double kMaxBoundUsage = 0.5;
+  const auto is_close = [](const MeasuredBound& b) { return b.usage() > kMaxBoundUsage; };
+  return outcome.errors == 0 && outcome.errors_before == 0 &&
+         std::ranges::none_of(outcome.bounds, is_close);
+}
+
+}  // namespace
+
+bool shorten_for_screening(ConfigFile& config, std::size_t point) {
+  constexpr std::uint32_t kMaxDivisor = 8;
+  Point& cell = config.points[point];
+  if (cell.challenge.empty() || config.notes.with_own_times.contains(cell.challenge)) return false;
+  const Scenario full = config.scenario(point);
+  const std::uint32_t divisor = std::min(full.cluster.node.servers, kMaxDivisor);
+  if (divisor == 1 || needs_full_length(cell, full)) return false;
+
+  // An event takes its time to settle at any rate.
+  const Duration adapt = full.challenge.adapt / (full.events.empty() ? divisor : 1);
+  JsonValue shortened = cell.config;
+  for (const auto& [setting, time] : {std::pair{"/challenge/at", full.challenge.at / divisor},
+                                      {"/challenge/adapt", adapt},
+                                      {"/challenge/window", full.challenge.window / divisor}})
+    set_value(shortened, setting, JsonValue::of_string(text_of(time)));
+  const auto [scenario, report] =
+      read_scenario(shortened, config.file, config.folder, *config.registries);
+  if (!report.errors.empty()) return false;
+  // `min_requests` and batches of background work may lengthen the run again.
+  const Duration length =
+      std::max(scenario.duration, scenario.warmup + min_growth_watch_time(scenario));
+  if (2 * length > full.duration) return false;
+  cell.config = std::move(shortened);
+  return true;
+}
+
+bool is_screening_conclusive(const Point& cell, const MetricValues& run, double max_utilization) {
+  constexpr double kScreeningMargin = 0.2;  // short runs have erred by this much, both ways
+  const ChallengeOutcome* outcome = run.challenge();
+  if (outcome == nullptr) return false;
+  if (!outcome->verdict.holds())
+    return states_certain_overload(outcome->verdict.reason) && !may_need_time_to_adapt(cell);
+  return is_far_from_bounds(*outcome) &&
+         outcome->peak_utilization <=
+             (outcome->is_streaming ? 1 : max_utilization) - kScreeningMargin;
+}
+
+bool does_screening_give_estimate(const Point& cell, const MetricValues& run,
+                                  double max_utilization) {
+  const ChallengeOutcome* outcome = run.challenge();
+  if (outcome == nullptr) return false;
+  if (outcome->space_utilization > max_utilization) return true;
+  // A short run cannot tell a move that takes all spare capacity from an overload.
+  constexpr double kMaxWhileStreaming = 0.95;
+  if (outcome->peak_utilization <= (outcome->is_streaming ? kMaxWhileStreaming : max_utilization))
+    return outcome->verdict.holds() && is_far_from_bounds(*outcome);
+  return !outcome->is_streaming && !may_need_time_to_adapt(cell);
+}
+
+}  // namespace shardsim

@@ -1,0 +1,90 @@
+#include "sim/tools/scorecard/wording/cell_details.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/config/readable.h"
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/scorecard/wording/design_price.h"
+#include "sim/tools/scorecard/wording/scorecard_text.h"
+
+namespace shardsim {
+
+namespace {
+
+struct DetailedCell {
+  std::string name;  ///< what sets it apart from the other cells
+  std::string result;
+  const PointRuns* runs;
+};
+
+std::vector<DetailedCell> cells_with_results(const Ranking& ranking) {
+  std::vector<DetailedCell> cells;
+  for (const Scorecard& card : ranking.scorecards) {
+    const ScorecardText text{ranking, card};
+    for (std::size_t d = 0; d < card.designs.size(); ++d) {
+      for (std::size_t c = 0; c < card.challenges.size(); ++c) {
+        const ScorecardCell& cell = card.designs[d].cells[c];
+        if (!cell.point) continue;
+        std::vector<std::string> parts{text.title(), card.designs.size() > 1 ? text.name(d) : "",
+                                       card.challenges.size() > 1 ? card.challenges[c] : ""};
+        std::erase(parts, "");
+        cells.push_back({parts.empty() ? text.name(d) : join_with_commas(parts),
+                         std::string{cell_state_name(cell.state)}, &ranking.points[*cell.point]});
+      }
+    }
+  }
+  return cells;
+}
+
+/// Adds the metrics that say something about some cell.
+void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metrics) {
+  const auto add_if_above = [&](const std::string& metric, double floor) {
+    const auto is_above = [&](const PointRuns& p) { return p.mean(metric) > floor; };
+    if (std::ranges::any_of(ranking.points, is_above)) append_unique(metrics, metric);
+  };
+  add_if_above(kChallengeErrorsBefore, 0);
+  for (const char* metric : {kChallengeErrors, kP99}) append_unique(metrics, metric);
+  for (const char* metric : {kMaxUtilization, kMeanUtilization, kImbalance, kHottestKeyShare,
+                             kDataMoved, kMaxStoredBytes})
+    add_if_above(metric, 0);
+  for (const MetricName& metric : background_work_metrics()) {
+    if (metric.background == Background::lag) add_if_above(metric.pointer, 0);
+  }
+  const std::vector<std::string> operations = operations_by_frequency(ranking);
+  for (const std::string& operation : operations) {
+    if (operations.size() > 1) {
+      add_if_above(operation + "/latency_us/p99", 0);
+      add_if_above(operation + "/latency_us/never_fraction", 0);
+    }
+    add_if_above(operation + "/partitions_touched", 1);
+  }
+}
+
+}  // namespace
+
+TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> first_metrics) {
+  constexpr std::size_t kMaxCells = 12;
+  const bool is_selection = ranking.criteria.omits_designs || ranking.criteria.omits_challenges;
+  if (!is_selection || ranking.points.empty() || ranking.points.size() > kMaxCells) return {};
+  std::vector<std::string> metrics = std::move(first_metrics);
+  add_detail_metrics(ranking, metrics);
+  TextGrid grid{{GridCell{}}, {GridCell{"result"}}};
+  for (const std::string& heading : column_headings(metrics)) grid.push_back({GridCell{heading}});
+  for (const DetailedCell& cell : cells_with_results(ranking)) {
+    grid[0].push_back({cell.name, Ink::bold});
+    grid[1].push_back({cell.result});
+    for (std::size_t m = 0; m < metrics.size(); ++m) {
+      const double value = cell.runs->mean(metrics[m]);
+      grid[2 + m].push_back({metrics[m] == kMaxStoredBytes
+                                 ? readable_bytes(value)
+                                 : format_table_value(metrics[m], value)});
+      if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0)
+        grid[2 + m].back().text += " (estimate)";
+    }
+  }
+  return grid;
+}
+
+}  // namespace shardsim

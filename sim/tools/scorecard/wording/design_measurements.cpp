@@ -1,0 +1,87 @@
+#include "sim/tools/scorecard/wording/design_measurements.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/scorecard/wording/design_price.h"
+
+namespace shardsim {
+
+namespace {
+
+/// "45s", "31m", "2.5h", "12d"
+std::string move_time_text(double seconds) {
+  if (std::isinf(seconds)) return "stalled";
+  for (const auto& [unit, length] :
+       {std::pair{"d", 86400.0}, {"h", 3600.0}, {"m", 60.0}, {"s", 1.0}}) {
+    if (seconds >= 2 * length)
+      return fmt::format("{:.{}f}{}", seconds / length, seconds < 10 * length ? 1 : 0, unit);
+  }
+  return format_duration(seconds);
+}
+
+/// The highest value in the first `challenges`.
+ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard& card,
+                                         const ScoredDesign& design, const std::string& metric,
+                                         std::size_t challenges) {
+  ScorecardMeasurement highest;
+  for (std::size_t c = 0; c < challenges; ++c) {
+    if (!design.cells[c].point) continue;
+    const PointRuns& point = ranking.points[*design.cells[c].point];
+    const double value = point.mean(metric);
+    if (std::isnan(value) || value <= highest.value) continue;
+    highest = {value, format_table_value(metric, value), card.challenges[c]};
+    for (const TimedMove& move : kTimedMoves) {
+      if (metric != move.time) continue;
+      highest.text = move_time_text(value);
+      highest.throttle = binding_throttle_text(
+          move, [&](const std::string& m) { return point.runs[0]->metrics[m]; });
+    }
+  }
+  return highest;
+}
+
+}  // namespace
+
+std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Scorecard& card) {
+  std::vector<MeasurementRow> rows;
+  const auto add = [&](std::string label, const char* metric, std::size_t challenges) {
+    MeasurementRow row{std::move(label), metric};
+    for (const ScoredDesign& design : card.designs)
+      row.designs.push_back(highest_measurement(ranking, card, design, metric, challenges));
+    if (std::ranges::any_of(row.designs, [](const auto& m) { return m.value > 0; }))
+      rows.push_back(std::move(row));
+  };
+  const std::size_t normal = card.challenges[0] == kNormalChallenge ? 1 : 0;
+  add("p99", kP99, normal);
+  add("imbalance", kImbalance, normal);
+  add("mean CPU", kMeanUtilization, normal);
+  add("fullest node", kFullestNodeBytes, card.challenges.size());
+  add("join moves", kJoinMovedShare, card.challenges.size());
+  for (const TimedMove& move : kTimedMoves)
+    add(fmt::format("{} time", move.name), move.time, card.challenges.size());
+  return rows;
+}
+
+std::string measurements_legend(const std::vector<MeasurementRow>& rows) {
+  std::vector<std::string> parts;
+  std::vector<std::string> throttles;
+  for (const MeasurementRow& row : rows) {
+    if (row.metric == kP99) parts.emplace_back("p99, imbalance and CPU are under normal load");
+    if (std::ranges::count(kTimedMoves, row.metric, &TimedMove::time) > 0)
+      append_unique(parts, "times of moves are estimates");
+    for (const ScorecardMeasurement& m : row.designs) append_unique(throttles, m.throttle);
+  }
+  std::erase(throttles, "");
+  return fmt::format("{}{}{}", fmt::join(parts, "; "), throttles.empty() ? "" : ", limited by ",
+                     fmt::join(throttles, " or "));
+}
+
+}  // namespace shardsim

@@ -1,0 +1,185 @@
+#include "sim/tools/scorecard/wording/design_price.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <utility>
+
+#include "sim/config/readable.h"
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
+#include "sim/tools/output/metric_text.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr const char* kDashboardFreshness = "/metrics/analytics/freshness_us/p99";
+constexpr const char* kSaltedRequests = "/metrics/mitigations/salting/hot_requests";
+
+class PriceWriter {
+ public:
+  PriceWriter(const Ranking& ranking, const Scorecard& card, std::size_t design,
+              std::span<const std::string> names)
+      : r_(ranking), card_(card), design_(card.designs[design]), names_(names) {}
+
+  DesignPrice write() && {
+    const auto add = [&](void (PriceWriter::*add_parts)(), const char* kind) {
+      const std::size_t before = parts_.size();
+      (this->*add_parts)();
+      if (parts_.size() == before) unpaid_.emplace_back(kind);
+    };
+    const bool is_fresh =
+        std::ranges::all_of(design_.cells, &ScorecardCell::guarantees_fresh_reads);
+    add(&PriceWriter::add_stale_reads, is_fresh ? "no stale reads" : "fresh reads not guaranteed");
+    add_harms(false);
+    add(&PriceWriter::add_lags, "no lag");
+    add(&PriceWriter::add_machines, "no extra machines");
+    add_storage();
+    if (add_highest(kSaltedRequests, "requests for salted keys"))
+      parts_.emplace_back("salted writes must be mergeable, like counters or appends");
+    if (!unpaid_.empty()) parts_.push_back(join_with_commas(unpaid_));
+    return {std::move(items_), fmt::format("{}", fmt::join(parts_, "; "))};
+  }
+
+ private:
+  double mean(const ScorecardCell& cell, const std::string& metric) const {
+    return cell.point ? r_.points[*cell.point].mean(metric) : kUnknown;
+  }
+
+  /// Lists the metric's highest value; nullopt if none is above zero.
+  std::optional<PriceItem> add_highest(const std::string& metric, const std::string& label) {
+    PriceItem highest;
+    for (std::size_t c = 0; c < design_.cells.size(); ++c) {
+      if (const double value = mean(design_.cells[c], metric); value > highest.value)
+        highest = {metric, label, value, c};
+    }
+    if (highest.value == 0) return {};
+    return items_.emplace_back(std::move(highest));
+  }
+
+  /// "stale reads 0.5% (39% in hot key)": under normal load, and at worst.
+  void add_range(const std::string& metric, const std::string& label, const char* qualifier = "") {
+    const std::optional<PriceItem> highest = add_highest(metric, label);
+    if (!highest) return;
+    const ScorecardCell& cell = design_.cells[highest->challenge];
+    // Nothing keeps growing in a cell that holds.
+    std::string text = std::isinf(highest->value) && cell.holds()
+                           ? "longer than the window"
+                           : format_table_value(metric, highest->value);
+    if (mean(cell, estimate_marker_of(metric)) > 0) text = "an estimated " + text;
+    const double normal =
+        card_.challenges[0] == kNormalChallenge ? mean(design_.cells[0], metric) : kUnknown;
+    if (!(normal >= (1 - r_.criteria.matters) * highest->value)) {
+      text += fmt::format(" in \"{}\"", card_.challenges[highest->challenge]);
+      if (normal > 0) text = fmt::format("{} ({})", format_table_value(metric, normal), text);
+    }
+    parts_.push_back(label + " " + qualifier + text);
+  }
+
+  void add_stale_reads() { add_harms(true); }
+
+  void add_harms(bool of_stale_reads) {
+    for (const Harm& harm : harms()) {
+      const auto has_it = [&](const ScorecardCell& cell) {
+        return cell.point &&
+               std::ranges::count(r_.harms[*cell.point], harm.metric, &Harm::metric) > 0;
+      };
+      if ((harm.kind == HarmKind::stale_reads) == of_stale_reads &&
+          std::ranges::any_of(design_.cells, has_it))
+        add_range(harm.metric == kErrorRate ? kChallengeErrors : harm.metric, harm.label);
+    }
+  }
+
+  void add_lags() {
+    double stated = 0;
+    for (const MetricName& m : background_work_metrics()) {
+      if (m.background != Background::lag) continue;
+      double highest = 0;
+      for (const ScorecardCell& cell : design_.cells)
+        highest = std::fmax(highest, mean(cell, m.pointer));
+      // A further lag adds to the price only if it is clearly longer.
+      if ((1 - r_.criteria.matters) * highest <= stated) continue;
+      add_range(m.pointer, m.heading);
+      if (std::isfinite(highest)) stated = highest;
+    }
+    // A run that is shorter than a pane understates it.
+    add_range(kDashboardFreshness, "p99 dashboard lag", "at least ");
+  }
+
+  /// "1.80x that of "ring"", which has the least; empty if the difference is a tie.
+  std::string excess_over_rivals(const auto& amount_of, const char* what) const {
+    const double own = amount_of(design_);
+    double least = own;
+    std::size_t rival = 0;
+    for (std::size_t d = 0; d < card_.designs.size(); ++d) {
+      const double amount = amount_of(card_.designs[d]);
+      if (!(amount > 0 && amount < least)) continue;
+      least = amount;
+      rival = d;
+    }
+    if (!(least < (1 - r_.criteria.matters) * own)) return {};
+    return fmt::format("{}x {} of {}", readable_ratio(own / least), what, names_[rival]);
+  }
+
+  void add_storage() {
+    const auto bytes = [&](const ScoredDesign& d) { return mean(d.cells[0], kMeanStoredBytes); };
+    if (!(bytes(design_) > 0)) return;
+    items_.push_back({kMeanStoredBytes, "storage per node", bytes(design_)});
+    std::vector<std::string> remarks{excess_over_rivals(bytes, "that")};
+    if (const auto fullest = add_highest(kFullestNodeBytes, "fullest node");
+        fullest && (1 - r_.criteria.matters) * fullest->value > bytes(design_))
+      remarks.push_back(fmt::format("max {} in \"{}\"", readable_bytes(fullest->value),
+                                    card_.challenges[fullest->challenge]));
+    std::erase(remarks, "");
+    parts_.push_back(fmt::format("{} stored per node{}", readable_bytes(bytes(design_)),
+                                 remarks.empty() ? "" : " (" + join_with_commas(remarks) + ")"));
+  }
+
+  void add_machines() {
+    const auto node_cores = [&](const ScoredDesign& d) {
+      const RunRecord* run = d.cells[0].run;
+      return run != nullptr && r_.criteria.cores.contains(run->point)
+                 ? r_.criteria.cores.at(run->point)
+                 : 0;
+    };
+    if (std::string excess = excess_over_rivals(node_cores, "the cores"); !excess.empty())
+      parts_.push_back(std::move(excess));
+    const auto caches = add_highest(kCacheMachineCount, "cache machines");
+    const auto cores = add_highest(kCacheMachineCores, "cache cores");
+    if (caches && cores) {
+      parts_.push_back(fmt::format("{} x {}", format_counted_noun(caches->value, "cache machine"),
+                                   format_counted_noun(cores->value / caches->value, "core")));
+    } else if (mean(design_.cells[0], kCacheReads) > 0) {
+      parts_.emplace_back("caches that this run takes to be free (store.caches)");
+    }
+    add_range(kRouterCores, "router cores");
+  }
+
+  const Ranking& r_;
+  const Scorecard& card_;
+  const ScoredDesign& design_;
+  std::span<const std::string> names_;
+  std::vector<PriceItem> items_;
+  std::vector<std::string> parts_;
+  std::vector<std::string> unpaid_;
+};
+
+}  // namespace
+
+DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::size_t design,
+                            std::span<const std::string> names) {
+  return PriceWriter{ranking, card, design, names}.write();
+}
+
+std::vector<std::string> price_metrics() {
+  return {kMeanStoredBytes,    kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
+          kRouterCores,        kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
+          kMaxStoredBytes,     kUnfinishedMigrations, kChallengeMoved,     kFullestNodeBytes,
+          kScatterUtilization, kMeanUtilization,      kJoinMovedShare};
+}
+
+}  // namespace shardsim

@@ -1,0 +1,477 @@
+#include "sim/tools/scorecard/wording/scorecard_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/resources.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/scorecard/wording/verdict_limits.h"
+#include "sim/tools/stats/slo.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Rounded up, so that 80% never stands for a design without the wanted headroom.
+double whole_percent_used(const ScorecardCell& cell) {
+  return std::max(0.0, std::ceil(100 * cell.utilization - 1e-9));
+}
+
+/// "62% headroom"
+std::string headroom_text(const ScorecardCell& cell) {
+  const double percent = 100 - whole_percent_used(cell);
+  if (cell.is_streaming)
+    return fmt::format("{}% to spare while data moves", std::max(percent, 0.0));
+  return percent > 0 ? fmt::format("{}% headroom", percent) : "no headroom";
+}
+
+/// "CPU at 38%"
+std::string peak_resource_text(const ScorecardCell& cell) {
+  return fmt::format("{} at {}%", cell.resource_noun(), whole_percent_used(cell));
+}
+
+std::vector<std::size_t> challenges_in_state(const ScoredDesign& design,
+                                             ScorecardCell::State state) {
+  std::vector<std::size_t> found;
+  for (std::size_t c = 0; c < design.cells.size(); ++c) {
+    if (design.cells[c].state == state) found.push_back(c);
+  }
+  return found;
+}
+
+/// A caution if the recommended design comes within kWantedHeadroom of an upper SLO bound, such as
+/// a p99 of 97 ms under 100 ms; otherwise empty. It names the closest bound. A short burst can
+/// raise p99 that far while the window's mean utilization stays low.
+std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
+  std::string caution;
+  double highest_share = 1 - kWantedHeadroom;
+  for (std::size_t c = 0; c < card.challenges.size(); ++c) {
+    const ScorecardCell& cell = card.designs[card.chosen].cells[c];
+    if (!cell.point) continue;
+    for (const RunRecord* run : ranking.points[*cell.point].runs) {
+      if (run->metrics.challenge() == nullptr) continue;
+      for (const MeasuredBound& bound : run->metrics.challenge()->bounds) {
+        if (!bound.is_upper || bound.limit <= 0 || bound.value <= highest_share * bound.limit)
+          continue;
+        highest_share = bound.value / bound.limit;
+        caution = fmt::format(
+            "Caution: {} is {} in \"{}\", close to the bound of {}; another seed or slightly more "
+            "load may exceed it",
+            metric_label(bound.metric), format_table_value(bound.metric, bound.value),
+            card.challenges[c], format_table_value(bound.metric, bound.limit));
+      }
+    }
+  }
+  return caution;
+}
+
+/// A caution if one seed has barely given the wanted headroom, since the placement varies with it.
+std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card,
+                                   const std::vector<std::string>& names) {
+  constexpr double kMargin = 0.05;
+  const double wanted = ranking.criteria.notes.headroom;
+  const ScoredDesign& design = card.designs[card.chosen];
+  const std::optional<std::size_t> point = design.cells[design.limiting].point;
+  if (design.headroom() < wanted || design.headroom() >= wanted + kMargin || !point ||
+      ranking.points[*point].runs.size() > 1)
+    return {};
+  const auto safer = std::ranges::find_if(card.order, [&](std::size_t d) {
+    return card.designs[d].holds && card.designs[d].headroom() >= wanted + kMargin;
+  });
+  return "Caution: this is close, and another seed or timing may leave too little headroom; "
+         "confirm it with --seeds 3" +
+         (safer == card.order.end() ? "" : ", or choose " + names[*safer]);
+}
+
+/// A caution if the headroom omits a cell that has too little, since its requests may be the cause.
+std::string busy_streaming_caution(const Scorecard& card) {
+  const ScoredDesign& design = card.designs[card.chosen];
+  const auto busiest = std::ranges::max_element(design.cells, {}, &ScorecardCell::utilization);
+  if (!busiest->is_streaming || busiest->utilization <= busiest->max_utilization ||
+      busiest->resource.ends_with("_space"))
+    return {};
+  return fmt::format(
+      "Caution: the headroom omits \"{}\", with {} while data moves; "
+      "--set store.rebalance.instant=true shows the load of its requests alone",
+      card.challenges[static_cast<std::size_t>(busiest - design.cells.begin())],
+      peak_resource_text(*busiest));
+}
+
+}  // namespace
+
+ScorecardText::ScorecardText(const Ranking& ranking, const Scorecard& card)
+    : r_(ranking),
+      card_(card),
+      noun_(ranking.criteria.omits_designs ? "selected design" : "design") {
+  const DesignNames names{ranking};
+  Selection conditions = card.conditions;
+  conditions.emplace_back(kChallengeName, "");
+  for (const ScoredDesign& design : card.designs) {
+    const std::optional<std::size_t> point = design.cells[0].point;
+    const bool is_unnamed = card.designs.size() == 1 && design.values == card.conditions;
+    names_.push_back(is_unnamed ? "this design"
+                     : point    ? names.name(*point, conditions)
+                                : design_name(design.values, conditions));
+    quoted_.push_back(is_unnamed ? names_.back() : '"' + names_.back() + '"');
+  }
+}
+
+std::string ScorecardText::title() const {
+  return r_.scorecards.size() > 1 ? conditions_name(card_.conditions) : "";
+}
+
+std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
+  if (cell.state == ScorecardCell::State::skipped) return "-";
+  const std::string mark = cell.is_screened ? "~" : "";
+  if (!cell.holds() || !cell.point) return mark + cell.brief_reason;
+  if (!cell.is_applicable) return "n/a";
+  if (r_.criteria.rank_by.empty()) return fmt::format("{}{}%", mark, whole_percent_used(cell));
+  const double value = r_.points[*cell.point].mean(r_.metric);
+  return std::isnan(value) ? "holds" : format_table_value(r_.metric, value);
+}
+
+std::string ScorecardText::cell_reason(const ScorecardCell& cell) const {
+  if (cell.state == ScorecardCell::State::skipped)
+    return r_.criteria.notes.is_quick ? "not run, because it does not decide (--quick)"
+                                      : "not run, because the design fails under normal load";
+  const std::size_t seeds = cell.point ? r_.points[*cell.point].runs.size() : 0;
+  if (seeds < 2 || cell.failed_seeds == 0) return cell.reason;
+  return fmt::format("{} ({} of {} seeds fail)", cell.reason, cell.failed_seeds, seeds);
+}
+
+std::string_view ScorecardText::standing(std::size_t design) const {
+  const ScoredDesign& d = card_.designs[design];
+  if (d.cells[d.limiting].holds()) return d.has_headroom() ? "holds" : "tight";
+  if (!challenges_in_state(d, ScorecardCell::State::fails).empty()) return "fails";
+  return r_.criteria.notes.is_quick &&
+                 challenges_in_state(d, ScorecardCell::State::no_result).empty()
+             ? "skipped"
+             : "unknown";
+}
+
+std::string ScorecardText::legend() const {
+  const bool by_metric = !r_.criteria.rank_by.empty();
+  std::string text =
+      fmt::format("Cells: {}, or why the design fails",
+                  by_metric ? metric_label(r_.metric) : "utilization of the busiest resource");
+  std::size_t seeds = 0;
+  for (const PointRuns& point : r_.points) seeds = std::max(seeds, point.runs.size());
+  const auto has_inapplicable_cell = [](const ScoredDesign& design) {
+    return !std::ranges::all_of(design.cells, &ScorecardCell::is_applicable);
+  };
+  if (std::ranges::any_of(card_.designs, has_inapplicable_cell)) text += "; n/a: it has no cache";
+  const auto has_screened_cell = [](const ScoredDesign& design) {
+    return std::ranges::any_of(design.cells, &ScorecardCell::is_screened);
+  };
+  if (std::ranges::any_of(card_.designs, has_screened_cell))
+    text += "; ~ from a short run, as are its measurements and price";
+  std::vector<std::string> wanted;
+  if (!r_.criteria.objective.empty()) wanted.push_back(slo_list_text(r_.criteria.objective));
+  if (!by_metric) wanted.push_back(fmt::format("{:g}% headroom", 100 * r_.criteria.notes.headroom));
+  if (!wanted.empty()) text += "; wanted: " + join_with_and(wanted);
+  if (seeds == 1) return text + "; 1 seed";
+  return text + fmt::format("; {} of {} seeds, and a design must hold under each",
+                            by_metric ? "the mean" : "the worst", seeds);
+}
+
+/// "all 7 challenges"
+std::string ScorecardText::scope() const {
+  const std::size_t count = card_.challenges.size();
+  const auto applicable =
+      std::ranges::count_if(card_.designs[card_.chosen].cells, &ScorecardCell::is_applicable);
+  if (count == 1)
+    return challenge_list({0}) + (applicable == 0 ? " (not applicable without a cache)" : "");
+  if (card_.recommends() && std::cmp_less(applicable, count)) {
+    return "the " + format_counted_noun(static_cast<double>(applicable),
+                                        r_.criteria.omits_challenges
+                                            ? "selected, applicable challenge"
+                                            : "applicable challenge");
+  }
+  if (r_.criteria.omits_challenges) return fmt::format("the {} selected challenges", count);
+  if (!r_.criteria.notes.impossible_challenges.empty())
+    return fmt::format("the {} possible challenges", count);
+  return count == 2 ? "both challenges" : fmt::format("all {} challenges", count);
+}
+
+std::string ScorecardText::challenge_list(const std::vector<std::size_t>& challenges) const {
+  std::vector<std::string> all;
+  for (const std::size_t c : challenges) all.push_back('"' + card_.challenges[c] + '"');
+  return join_with_and(all);
+}
+
+std::string ScorecardText::design_list(const std::vector<std::size_t>& designs) const {
+  std::vector<std::string> all;
+  for (const std::size_t d : designs) all.push_back(quoted_[d]);
+  return join_with_and(all);
+}
+
+std::vector<std::size_t> ScorecardText::designs_that_hold() const {
+  std::vector<std::size_t> all;
+  for (std::size_t d = 0; d < card_.designs.size(); ++d) {
+    if (card_.designs[d].holds) all.push_back(d);
+  }
+  return all;
+}
+
+/// "62% headroom (CPU at 38% in "join")"
+std::string ScorecardText::describe_headroom(std::size_t design) const {
+  const ScoredDesign& d = card_.designs[design];
+  const ScorecardCell cell = d.cells[d.limiting].for_headroom();
+  const bool is_tight = !d.has_headroom() && whole_percent_used(cell) < 100;
+  return fmt::format("{}{} ({}{})", is_tight ? "only " : "", headroom_text(cell),
+                     peak_resource_text(cell),
+                     d.cells.size() > 1 ? " in " + challenge_list({d.limiting}) : "");
+}
+
+/// "fails in "join", where 91% of the data moves; it also fails in "leave""
+std::string ScorecardText::describe_failure(std::size_t design) const {
+  const ScoredDesign& d = card_.designs[design];
+  std::vector<std::size_t> failed = challenges_in_state(d, ScorecardCell::State::fails);
+  if (failed.empty()) return "has no result in " + challenge_list({d.limiting});
+  const std::string first = fmt::format("fails in {}, where {}", challenge_list({failed[0]}),
+                                        cell_reason(d.cells[failed[0]]));
+  failed.erase(failed.begin());
+  return first + (failed.empty() ? "" : "; it also fails in " + challenge_list(failed));
+}
+
+std::string ScorecardText::recommendation() const {
+  const std::string& chosen = quoted_[card_.chosen];
+  const std::string headroom = describe_headroom(card_.chosen);
+  const bool is_tight = card_.result == Scorecard::Result::tight;
+  if (card_.designs.size() == 1) {
+    return fmt::format("{} holds in {}, {}with {}", capitalized(chosen), scope(),
+                       is_tight ? "but is tight, " : "", headroom);
+  }
+  const std::vector<std::size_t> holding = designs_that_hold();
+  const char* const which = holding.size() == 1 && !r_.criteria.notes.is_quick ? "only"
+                            : is_tight                                         ? "least loaded"
+                                                                               : "simplest";
+  const bool follows_tight = !is_tight && std::ranges::any_of(card_.order, [&](std::size_t d) {
+    return is_simpler_than_chosen(d) && standing(d) != "fails" && standing(d) != "unknown";
+  });
+  return fmt::format(
+      "Recommended{}: {}, the {} {} that holds in {}{} {}", is_tight ? ", but tight" : "", chosen,
+      which, noun_, scope(),
+      follows_tight ? fmt::format(" with {:g}% to spare; it has", 100 * r_.criteria.notes.headroom)
+                    : ", with",
+      headroom);
+}
+
+std::string ScorecardText::other_designs_line() const {
+  std::vector<std::string> others;
+  for (const std::size_t d : designs_that_hold()) {
+    const ScoredDesign& design = card_.designs[d];
+    const bool is_dominated = !design.has_headroom() && !is_simpler_than_chosen(d) &&
+                              card_.result == Scorecard::Result::recommended;
+    if (d == card_.chosen || is_dominated) continue;
+    others.push_back(fmt::format("{}{} ({})", design.is_baseline ? "the baseline " : "", quoted_[d],
+                                 headroom_text(design.cells[design.limiting].for_headroom())));
+  }
+  if (others.empty()) return {};
+  return fmt::format("Also {}: {}", others.size() == 1 ? "holds" : "hold", join_with_and(others));
+}
+
+bool ScorecardText::is_simpler_than_chosen(std::size_t design) const {
+  return card_.designs[design].complexity < card_.designs[card_.chosen].complexity;
+}
+
+/// One cause for the simplest rival that weaker challenges would save, or else for the best of the
+/// simpler ones.
+std::string ScorecardText::reason_line() const {
+  const auto best =
+      std::ranges::find_if(card_.order, [&](std::size_t d) { return is_simpler_than_chosen(d); });
+  if (best == card_.order.end() || card_.designs[*best].has_headroom()) return {};
+  std::size_t rival = card_.simplest_for_weaker_challenges().value_or(*best);
+  if (!is_simpler_than_chosen(rival)) rival = *best;
+  const ScoredDesign& design = card_.designs[rival];
+  const std::string subject = "Reason: " + quoted_[rival] + " ";
+  if (design.cells[design.limiting].holds()) return subject + "has " + describe_headroom(rival);
+  ScorecardCell cell = design.cells[design.limiting];
+  if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);
+  // Errors and latency are symptoms of a saturated resource.
+  constexpr double kNeverIdleUtilization = 0.99;
+  const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
+  cell.reason = cell.reason.substr(0, cell.reason.find(", and "));
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (failure == DesignCheck::errors && r.name == cell.resource &&
+        cell.utilization >= kNeverIdleUtilization)
+      cell.reason = r.phrase() + " is saturated";
+  }
+  return fmt::format("{}fails in {}, where {}", subject, challenge_list({design.limiting}),
+                     cell_reason(cell));
+}
+
+std::string ScorecardText::adapting_line() const {
+  const std::vector<ScorecardCell>& cells = card_.designs[card_.chosen].cells;
+  std::vector<std::string> parts;
+  for (std::size_t c = 0; c < cells.size(); ++c) {
+    if (cells[c].errors_before > 0)
+      parts.push_back(format_percent(cells[c].errors_before) + " in " + challenge_list({c}));
+  }
+  return parts.empty() ? "" : "Errors while it adapts: " + join_with_commas(parts);
+}
+
+/// "Best by p99: "ring" in "normal" and "join"; a tie of "ring" and "jump" in "leave""
+std::string ScorecardText::best_by_metric_line() const {
+  if (card_.designs.size() == 1) return capitalized(quoted_[0]) + " holds in " + scope();
+  std::vector<std::pair<std::string, std::vector<std::size_t>>> outcomes;
+  const std::vector<std::string> by_point = design_outcomes(r_);
+  for (std::size_t c = 0; c < card_.challenges.size(); ++c) {
+    std::vector<std::size_t> leaders;
+    std::string result;
+    for (const std::size_t d : designs_that_hold()) {
+      const std::optional<std::size_t> point = card_.designs[d].cells[c].point;
+      if (!point || r_.flags[*point] != DesignFlag::none || by_point[*point] == "behind") continue;
+      leaders.push_back(d);
+      result = by_point[*point];
+    }
+    const std::string subject = leaders.empty()       ? "no value"
+                                : leaders.size() == 1 ? design_list(leaders)
+                                : result == "tie"     ? "a tie of " + design_list(leaders)
+                                                  : "inconclusive between " + design_list(leaders);
+    auto same = std::ranges::find(outcomes, subject, [](const auto& o) { return o.first; });
+    if (same == outcomes.end()) same = outcomes.insert(same, {subject, {}});
+    same->second.push_back(c);
+  }
+  std::vector<std::string> parts;
+  for (const auto& [subject, challenges] : outcomes)
+    parts.push_back(outcomes.size() == 1 ? subject : subject + " in " + challenge_list(challenges));
+  const bool has_tie_break =
+      std::ranges::any_of(r_.groups, [](const RankedGroup& g) { return g.tie_break.has_value(); });
+  return fmt::format("Best by {}{}, of the {}s that hold in {}: {}", metric_label(r_.metric),
+                     has_tie_break ? " (p99 breaks ties)" : "", noun_, scope(),
+                     fmt::join(parts, "; "));
+}
+
+std::string ScorecardText::missing_results_line() const {
+  std::vector<std::size_t> unknown;
+  for (std::size_t d = 0; d < card_.designs.size(); ++d) {
+    if (standing(d) == "unknown") unknown.push_back(d);
+  }
+  return unknown.empty() ? "" : "Not judged, because a run has no result: " + design_list(unknown);
+}
+
+std::vector<std::string> ScorecardText::verdict() const {
+  std::vector<std::string> lines;
+  const std::string& chosen = quoted_[card_.chosen];
+  if (card_.result == Scorecard::Result::by_metric) {
+    std::vector<std::size_t> failing = card_.order;
+    std::erase_if(failing, [&](std::size_t d) { return standing(d) != "fails"; });
+    lines = {best_by_metric_line(),
+             failing.empty() ? "" : "Fails a challenge, so ranked last: " + design_list(failing)};
+  } else if (card_.result != Scorecard::Result::none_holds) {
+    lines = {recommendation(),
+             adapting_line(),
+             other_designs_line(),
+             reason_line(),
+             close_rivals_line(r_, card_, quoted_),
+             growth_line(r_, card_, quoted_)};
+    const ScoredDesign& design = card_.designs[card_.chosen];
+    if (!design.has_headroom() && whole_percent_used(design.cells[design.limiting]) >= 100)
+      lines.emplace_back(
+          "Caution: at 100%, an overload of a few percent may grow too slowly to show; a longer "
+          "challenge.window narrows that margin");
+    lines.push_back(close_headroom_caution(r_, card_, quoted_));
+    lines.push_back(close_bound_caution(r_, card_));
+    if (!design.cells[design.limiting].is_streaming) lines.push_back(busy_streaming_caution(card_));
+  } else if (card_.designs.size() == 1) {
+    lines = {capitalized(chosen) + " " + describe_failure(card_.chosen)};
+  } else {
+    lines = {fmt::format("No {}{} holds in {}", noun_,
+                         designs_that_hold().empty() ? "" : " but the baseline", scope()),
+             fmt::format("Closest: {} {}", chosen, describe_failure(card_.chosen))};
+  }
+  lines.insert(lines.end(),
+               {cache_count_line(card_), breaking_point_line(r_.criteria.notes, card_, quoted_),
+                strengths_line(card_)});
+  for (const ScorecardCell& cell : card_.designs[card_.chosen].cells) lines.push_back(cell.cause);
+  lines.push_back(missing_results_line());
+  // Each scorecard is also exported alone.
+  lines.insert(lines.end(), r_.criteria.notes.lines.begin(), r_.criteria.notes.lines.end());
+  std::erase(lines, "");
+  return lines;
+}
+
+DesignPrice ScorecardText::price(std::size_t design) const {
+  return price_of_design(r_, card_, design, quoted_);
+}
+
+std::vector<std::string> ScorecardText::price_lines() const {
+  if (card_.result == Scorecard::Result::none_holds) return {};
+  if (card_.result != Scorecard::Result::by_metric) return {"Price: " + price(card_.chosen).text};
+  std::vector<std::string> lines;
+  for (const std::size_t d : designs_that_hold())
+    lines.push_back(fmt::format("Price of {}: {}", quoted_[d], price(d).text));
+  return lines;
+}
+
+std::string_view cell_state_name(ScorecardCell::State state) {
+  constexpr std::array kStates{"skipped", "holds", "no_result", "fails"};
+  return kStates[static_cast<std::size_t>(state)];
+}
+
+std::string changing_recommendation_line(const Ranking& ranking) {
+  if (ranking.scorecards.size() < 2 || !ranking.criteria.rank_by.empty()) return {};
+  std::vector<std::pair<std::string, std::vector<std::string>>> choices;
+  for (const Scorecard& card : ranking.scorecards) {
+    const ScorecardText text{ranking, card};
+    const std::string choice =
+        !card.recommends() ? "no design"
+                           : fmt::format("\"{}\"{}", text.name(card.chosen),
+                                         card.result == Scorecard::Result::tight ? " (tight)" : "");
+    if (choices.empty() || choices.back().first != choice) choices.push_back({choice, {}});
+    choices.back().second.push_back(text.title());
+  }
+  std::vector<std::string> parts;
+  for (const auto& [choice, titles] : choices) {
+    // "from nodes 12 to 24"
+    const std::string setting = titles[0].substr(0, titles[0].rfind(' ') + 1);
+    const std::size_t shared = titles.back().starts_with(setting) ? setting.size() : 0;
+    parts.push_back(choice + (choices.size() == 1  ? " at every swept value"
+                              : titles.size() == 1 ? " at " + titles[0]
+                                                   : " from " + titles.front() + " to " +
+                                                         titles.back().substr(shared)));
+  }
+  return fmt::format("Recommended: {}", fmt::join(parts, "; "));
+}
+
+RankingLines scorecard_lines(const Ranking& ranking) {
+  RankingLines written{{}, {ranking.metric}};
+  for (const Scorecard& card : ranking.scorecards) {
+    const ScorecardText text{ranking, card};
+    const std::string prefix = text.title().empty() ? "" : "[" + text.title() + "] ";
+    const std::vector<std::string> verdict = text.verdict();
+    for (const std::string& line : verdict) {
+      if (std::ranges::count(ranking.criteria.notes.lines, line) > 0) continue;
+      written.lines.push_back({RankingLine::Kind::verdict, prefix + line});
+      // The price follows the line that names its design.
+      if (&line != verdict.data()) continue;
+      for (const std::string& price : text.price_lines())
+        written.lines.push_back({RankingLine::Kind::trade_off, prefix + price});
+    }
+  }
+  for (const std::string& line : ranking.criteria.notes.lines)
+    written.lines.push_back({RankingLine::Kind::verdict, line});
+  return written;
+}
+
+std::string challenge_run_line(const RunRecord& run) {
+  const ChallengeOutcome* outcome = run.metrics.challenge();
+  if (outcome == nullptr) return {};
+  const ScorecardCell cell = judge_challenge_run(run).for_headroom();
+  std::string line = cell.holds() ? fmt::format("Holds in \"{}\", with {} ({})", outcome->name,
+                                                headroom_text(cell), peak_resource_text(cell))
+                                  : fmt::format("Fails in \"{}\": {}", outcome->name, cell.reason);
+  if (cell.errors_before > 0)
+    line += fmt::format("; {} errors while it adapts", format_percent(cell.errors_before));
+  return line;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,102 @@
+#include "sim/tools/scorecard/wording/verdict_limits.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/scorecard/wording/design_price.h"
+
+namespace shardsim {
+
+std::string strengths_line(const Scorecard& card) {
+  std::vector<std::string> texts;
+  for (const ScorecardCell& cell : card.designs[card.chosen].cells)
+    append_unique(texts, cell.strength.text);
+  std::erase(texts, "");
+  if (texts.empty()) return {};
+  return fmt::format("Strengths{}: {}", card.challenges.size() > 1 ? ", tested one at a time" : "",
+                     join_with_commas(texts));
+}
+
+std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card,
+                                std::span<const std::string> names) {
+  if (!notes.breaking_point) return {};
+  const BreakingPoint& point = *notes.breaking_point;
+  const auto design = std::ranges::find(card.designs, point.design, &ScoredDesign::values);
+  if (design == card.designs.end()) return {};
+  std::vector<std::string> clauses;
+  std::vector<std::string> options;
+  for (const ChallengeStrength& strength : point.strengths) {
+    clauses.push_back(strength.clause(point.is_lower_bound ? "" : "up to "));
+    options.push_back("--set " + strength.assignment());
+  }
+  std::vector<std::string> ways;
+  if (!clauses.empty())
+    ways.push_back(fmt::format("if {} ({})", join_with_and(clauses), fmt::join(options, " ")));
+  if (point.cores > 0) ways.push_back(fmt::format("with {} cores per node", point.cores));
+  const bool is_simpler =
+      card.recommends() && design->complexity < card.designs[card.chosen].complexity;
+  return fmt::format(
+      "{}: {} {}suffices {}{}", is_simpler ? "Simpler" : "Limit",
+      names.begin()[design - card.designs.begin()], point.is_lower_bound ? "still " : "",
+      fmt::join(ways, ", or "),
+      notes.large_keys_store_more ? "; a lasting large key also fills a disk (see `largest`)" : "");
+}
+
+ScatterLimit growth_limit_of(const Ranking& ranking, const ScoredDesign& design) {
+  ScatterLimit limit;
+  for (std::size_t c = 0; c < design.cells.size(); ++c) {
+    const ScorecardCell& cell = design.cells[c];
+    const double share = cell.point ? ranking.points[*cell.point].mean(kScatterUtilization) : 0;
+    if (share > 0 && cell.max_utilization / share < limit.load_factor)
+      limit = {cell.max_utilization / share, c};
+  }
+  return limit;
+}
+
+std::string growth_line(const Ranking& ranking, const Scorecard& card,
+                        std::span<const std::string> names) {
+  constexpr double kMaxRelevantGrowth = 30;
+  const ScatterLimit limit = growth_limit_of(ranking, card.designs[card.chosen]);
+  if (limit.load_factor > kMaxRelevantGrowth) return {};
+  const auto better = std::ranges::find_if(card.order, [&](std::size_t d) {
+    return card.designs[d].has_headroom() &&
+           growth_limit_of(ranking, card.designs[d]).load_factor > kMaxRelevantGrowth;
+  });
+  return fmt::format(
+      "Growth: scatter-gathers take a share of every node, so more nodes stop helping at about "
+      "{:.2g}x this load (estimate, in \"{}\"){}",
+      limit.load_factor, card.challenges[limit.challenge],
+      better == card.order.end() ? "" : "; beyond that, test " + names[*better]);
+}
+
+std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
+                              std::span<const std::string> names) {
+  constexpr double kClose = 0.05;
+  std::vector<std::string> close;
+  for (std::size_t d = 0; d < card.designs.size(); ++d) {
+    const ScoredDesign& design = card.designs[d];
+    if (design.holds && !design.has_headroom() &&
+        design.complexity < card.designs[card.chosen].complexity &&
+        design.headroom() > ranking.criteria.notes.headroom - kClose &&
+        ranking.points[0].runs.size() == 1)
+      close.push_back(names[d]);
+  }
+  if (close.empty()) return {};
+  return fmt::format("Close: {} may have enough headroom with another placement (--seed 2)",
+                     join_with_and(close));
+}
+
+std::string cache_count_line(const Scorecard& card) {
+  const ScoredDesign& design = card.designs[card.chosen];
+  const ScorecardCell& cell = design.cells[design.limiting];
+  if (!cell.is_limited_by_caches() || !(cell.utilization > cell.max_utilization)) return {};
+  return fmt::format("Caches: the limit is the {}; store.caches.count adds more",
+                     format_counted_noun(cell.run->metrics[kCacheMachineCount], "cache machine"));
+}
+
+}  // namespace shardsim
