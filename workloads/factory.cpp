@@ -4,12 +4,14 @@
 
 #include <algorithm>
 
+#include "sim/cluster/declared_time_scales.h"
 #include "sim/config/json_value.h"
 #include "sim/config/readable.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
 #include "workloads/generated.h"
+#include "workloads/peak_rate.h"
 #include "workloads/profiles.h"
 #include "workloads/rate_profile.h"
 #include "workloads/trace.h"
@@ -20,7 +22,7 @@ namespace workloads {
 
 namespace {
 
-class BuiltInWorkloadFactory final : public WorkloadFactory {
+class BuiltInWorkloadFactory final : public WorkloadFactory, public DeclaredTimeScales {
  public:
   void set_key_exponent(double exponent) override {
     key_exponent_ = exponent;
@@ -39,11 +41,17 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
   }
   Rate configured_rate(Duration run_duration) const override {
     const bool is_in_file = has_trace_ || !config_.arrivals.steps.file.empty();
-    return is_in_file ? Rate{0} : mean_rate(config_.arrivals, run_duration);
+    return is_in_file ? Rate{0}
+                      : mean_rate(is_at_peak_ ? held_at_peak(config_.arrivals) : config_.arrivals,
+                                  run_duration);
   }
+  void add_time_scales(TimeScales& scales) const override;
 
  private:
   void describe_extra_requests(Fields& settings, std::span<const Operation> operations);
+  void describe_peak(Fields& settings);
+  /// Throws UsageError if a file of rates is malformed or unreadable.
+  ArrivalsConfig arrivals_with_steps_of_file() const;
   void init_default_mix(std::span<const Operation> operations);
   void describe_key_settings(Fields& settings, std::span<const Operation> operations);
   void report_supplied_settings(Fields& settings) const;
@@ -71,6 +79,7 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
   std::size_t profile_{};
   bool initialized_{};
   GeneratedConfig config_{};
+  bool is_at_peak_{};
   bool has_trace_{};
   TraceConfig trace_{};
   std::string base_folder_{};
@@ -110,6 +119,8 @@ void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operatio
                              }
                            });
   describe_arrivals(config_.arrivals, "arrivals", settings);
+  settings.only_where(is_at_peak_ || settings.sets("at_peak"), "challenge",
+                      [this](Fields& here) { describe_peak(here); });
   const std::vector<Option> names{operations.begin(), operations.end()};
   settings.shares(
       "mix", config_.mix, names,
@@ -144,6 +155,46 @@ void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operatio
   check_workload_source_conflicts(settings);
   check_operation_mix(settings, operations);
   report_unused_settings(settings, operations);
+}
+
+void BuiltInWorkloadFactory::describe_peak(Fields& settings) {
+  settings.field("at_peak", is_at_peak_,
+                 "Holds a daily cycle or steps at their highest rate; the stored data stays the "
+                 "same. Unless it is set, challenges and cluster sizes turn it on.");
+  const ArrivalsConfig& arrivals = config_.arrivals;
+  if (!settings.challenge_start() && arrivals.process != ArrivalProcess::diurnal &&
+      !arrivals.steps.has_schedule())
+    settings.without_effect("at_peak", "the rate has no cycle and no steps (./arrivals)");
+}
+
+ArrivalsConfig BuiltInWorkloadFactory::arrivals_with_steps_of_file() const {
+  ArrivalsConfig arrivals = config_.arrivals;
+  const std::string& file = arrivals.steps.file;
+  try {
+    if (!file.empty())
+      arrivals.steps.steps = read_rate_steps(resolve_data_file_path(base_folder_, file), file);
+  } catch (const std::runtime_error& e) {
+    throw UsageError("/workload/arrivals/rate", e.what());
+  }
+  return arrivals;
+}
+
+void BuiltInWorkloadFactory::add_time_scales(TimeScales& scales) const {
+  if (has_trace_) return;
+  for (std::size_t i = 0; i < config_.keys.flash.size(); ++i) {
+    const FlashConfig& flash = config_.keys.flash[i];
+    if (flash.share > 0)
+      scales.changes.push_back(
+          {fmt::format("/workload/keys/flash/{}/at", i), flash.at, flash.lasting});
+  }
+  scales.drifts = effective_popularity_drift(config_.keys) > 0;
+  scales.has_bursts = config_.arrivals.process == ArrivalProcess::on_off;
+  try {
+    scales.rate = varying_rate_of(arrivals_with_steps_of_file());
+  } catch (const UsageError&) {  // build() reports it
+    return;
+  }
+  if (scales.rate) scales.rate->is_held_at_peak = is_at_peak_;
 }
 
 void BuiltInWorkloadFactory::describe_history(Fields& settings,
@@ -304,13 +355,10 @@ std::unique_ptr<Workload> BuiltInWorkloadFactory::build(const WorkloadInput& inp
   // A share of 0 is the control of a sweep. Each flash crowd's key depends on its index.
   while (!config.keys.flash.empty() && config.keys.flash.back().share == 0)
     config.keys.flash.pop_back();
-  if (const std::string& file = config.arrivals.steps.file; !file.empty()) {
-    try {
-      config.arrivals.steps.steps =
-          read_rate_steps(resolve_data_file_path(base_folder_, file), file);
-    } catch (const std::runtime_error& e) {  // the file is malformed or unreadable
-      throw UsageError("/workload/arrivals/rate", e.what());
-    }
+  config.arrivals = arrivals_with_steps_of_file();
+  if (is_at_peak_) {
+    if (!config.history.normal) config.history.normal = std::make_shared<GeneratedConfig>(config);
+    config.arrivals = held_at_peak(config.arrivals);
   }
   if (config.arrivals.process == ArrivalProcess::on_off) {
     // Every burst costs simulation time, even one too short to contain a request.

@@ -7,6 +7,8 @@
 #include <cmath>
 #include <vector>
 
+#include "workloads/peak_rate.h"
+
 namespace shardsim::workloads {
 
 namespace {
@@ -24,20 +26,6 @@ std::uint64_t max_key_count_with_inserts(const GeneratedConfig& config, double i
 KeySpace make_key_space(const GeneratedConfig& config, std::uint64_t capacity, std::uint64_t seed) {
   const bool last = config.keys.new_keys == NewKeys::last;
   return {capacity, config.keys.locality, seed, last ? config.keys.count : capacity};
-}
-
-double effective_popularity_drift(const KeysConfig& config) {
-  const bool drifts = config.distribution != KeyDistribution::uniform &&
-                      config.distribution != KeyDistribution::latest;
-  return drifts ? config.drift : 0;
-}
-
-/// A run of seconds shows neither the mean of a day nor how rare its peaks are.
-Rate lasting_rate_of(const ArrivalsConfig& arrivals) {
-  for (const RateStep& step : arrivals.steps.steps) {
-    if (step.rate.per_second > 0) return step.rate;
-  }
-  return arrivals.rate;
 }
 
 WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadInput& input,

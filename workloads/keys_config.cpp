@@ -188,4 +188,10 @@ void KeysConfig::describe(Fields& settings) {
   }
 }
 
+double effective_popularity_drift(const KeysConfig& config) {
+  const bool drifts = config.distribution != KeyDistribution::uniform &&
+                      config.distribution != KeyDistribution::latest;
+  return drifts ? config.drift : 0;
+}
+
 }  // namespace shardsim::workloads

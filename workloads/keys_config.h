@@ -105,4 +105,7 @@ SHARDSIM_ALIAS(inline void describe_distribution(KeysConfig& config, KeyDistribu
                                                  Fields& settings),
                describe_key_distribution_fields(config, distribution, settings))
 
+/// The drift per minute; 0 for the distributions on which it has no effect.
+double effective_popularity_drift(const KeysConfig& config);
+
 }  // namespace shardsim::workloads

@@ -17,6 +17,7 @@
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
 #include "sim/cluster/access_paths.h"
+#include "sim/cluster/declared_time_scales.h"
 #include "sim/cluster/derived_quantities.h"
 #include "sim/cluster/featured_metrics.h"
 #include "sim/cluster/read_guarantees.h"
@@ -35,7 +36,8 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                         public DerivedQuantities,
                         public FeaturedMetrics,
                         public ReadGuarantees,
-                        public DeclaredAccessPaths {
+                        public DeclaredAccessPaths,
+                        public DeclaredTimeScales {
  public:
   using ModelByRows::ModelByRows;
 
@@ -151,6 +153,10 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
         resolve_watched_user(*graph, *base_workload, input);
     return std::make_unique<FeedStream>(std::move(base_workload), input, config_, std::move(graph),
                                         watched);
+  }
+  void add_time_scales(TimeScales& scales) const override {
+    if (config_.watch.on)
+      scales.changes.push_back({"/feed/watch/posts_at", config_.watch.posts_at, Duration{0}});
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

@@ -11,6 +11,7 @@
 #include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
 #include "models/time_series/time_series_service.h"
+#include "sim/cluster/declared_time_scales.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 
@@ -20,7 +21,8 @@ namespace {
 
 class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
                               public StatedAssumptions,
-                              public ReadGuarantees {
+                              public ReadGuarantees,
+                              public DeclaredTimeScales {
  public:
   using ModelByRows::ModelByRows;
 
@@ -72,6 +74,10 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
     return std::make_unique<TimeSeriesWorkload>(std::move(base_workload), input, config_);
   }
 
+  void add_time_scales(TimeScales& scales) const override {
+    if (config_.roll_over.on)
+      scales.changes.push_back({"/time_series/roll_over/at", config_.roll_over.at, Duration{0}});
+  }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
     if (!config_.has_sealed_blocks()) {

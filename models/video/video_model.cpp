@@ -15,6 +15,7 @@
 #include "models/systems.h"
 #include "models/video/video_service.h"
 #include "sim/cluster/access_paths.h"
+#include "sim/cluster/declared_time_scales.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
@@ -29,7 +30,8 @@ namespace {
 class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
                          public StatedAssumptions,
                          public ReadGuarantees,
-                         public DeclaredAccessPaths {
+                         public DeclaredAccessPaths,
+                         public DeclaredTimeScales {
  public:
   using ModelByRows::ModelByRows;
 
@@ -96,6 +98,13 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
     };
     return std::make_unique<VideoStream>(std::move(base_workload), input, config_, std::move(list),
                                          ask);
+  }
+  void add_time_scales(TimeScales& scales) const override {
+    if (!config_.rising.on || config_.rising.share == 0) return;
+    scales.changes.push_back({.setting = "/video/rising/at",
+                              .at = config_.rising.at,
+                              .ramp_setting = "/video/rising/over",
+                              .ramp = config_.rising.over});
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

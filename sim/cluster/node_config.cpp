@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "sim/cluster/declared_time_scales.h"
+
 namespace shardsim {
 
 void QueueConfig::describe(Fields& f) {
@@ -137,6 +139,12 @@ void StorageConfig::describe(Fields& f) {
                 "all records are in memory, so the disk would never be read; set the cache size "
                 "(./memory, such as \"64GiB\")");
   }
+}
+
+void add_time_scales_of_node(const NodeConfig& node, TimeScales& scales) {
+  const StorageConfig& storage = node.storage;
+  scales.has_stalls = node.pauses.on || (storage.has_log && storage.stall > Duration{0}) ||
+                      storage.compacts || storage.takes_snapshots;
 }
 
 }  // namespace shardsim

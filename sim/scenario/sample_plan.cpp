@@ -371,12 +371,6 @@ void age_workload(const Scenario& scenario, Workload& workload) {
   }
 }
 
-bool has_occasional_stalls(const NodeConfig& node) {
-  const StorageConfig& storage = node.storage;
-  return node.pauses.on || (storage.has_log && storage.stall > Duration{0}) || storage.compacts ||
-         storage.takes_snapshots;
-}
-
 double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan) {
   double requests = 0;

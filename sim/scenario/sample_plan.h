@@ -74,9 +74,6 @@ Duration time_to_adapt(const Scenario& scenario, const SampleRules& rules);
 /// traces alone, and workloads that insert keys, whose key space has room only for the run's own.
 void age_workload(const Scenario& scenario, Workload& workload);
 
-/// Whether nodes stall or work in bursts, which may be too rare for a short run.
-bool has_occasional_stalls(const NodeConfig& node);
-
 /// Estimated number of events in a plan's samples, including their lead-ins.
 double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan);

@@ -11,7 +11,6 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/assessment/refuted_warnings.h"
 #include "sim/tools/assessment/uneven_domains_warning.h"
-#include "sim/tools/config/late_load_changes.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/scorecard/wording/design_price.h"
@@ -49,13 +48,6 @@ Assessment assess_runs(const ConfigFile& config, std::span<const RunRecord> runs
           .omissions = omissions_of(config)};
 }
 
-void warn_of_changes_that_trials_miss(const ConfigFile& config, Assessment& assessment) {
-  if (assessment.ranking.metric != kMaxThroughput && assessment.ranking.metric != kServingNodes)
-    return;
-  for (Problem& warning : warnings_of_changes_that_trials_miss(config))
-    assessment.warnings.push_back({std::move(warning)});
-}
-
 }  // namespace
 
 Assessment assess(const ConfigFile& config, std::span<const RunRecord> runs,
@@ -65,7 +57,6 @@ Assessment assess(const ConfigFile& config, std::span<const RunRecord> runs,
   // A search names uneven domains beside the cluster size that it has found.
   if (const auto uneven = uneven_domains_warning(config, runs))
     assessment.warnings.push_back({*uneven});
-  if (assessment.ranking.points.size() > 1) warn_of_changes_that_trials_miss(config, assessment);
   return assessment;
 }
 
@@ -76,7 +67,6 @@ std::shared_ptr<const Assessment> assess_search(const ConfigFile& config,
   auto owned = std::make_shared<const std::vector<RunRecord>>(std::move(runs));
   Assessment assessment =
       assess_runs(config, *owned, criteria, warnings_for_search(config, searched), kDefaultAlpha);
-  warn_of_changes_that_trials_miss(config, assessment);
   assessment.owned_runs = std::move(owned);
   return std::make_shared<const Assessment>(std::move(assessment));
 }

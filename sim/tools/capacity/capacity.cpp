@@ -12,6 +12,7 @@
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/stored_space.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/capacity/further_searches.h"
 #include "sim/tools/output/metric_text.h"
@@ -84,9 +85,10 @@ class CapacitySearch {
         set_value(open_loop, "/workload/arrivals/rate",
                   JsonValue::of_number(fmt::format("{}", rate)));
       }
-      designs_.push_back({i, open_loop,
-                          LoadProbe{open_loop, config.file, config.folder, *config.registries},
-                          e.system_properties().replicas, closed_loop});
+      designs_.push_back(
+          {i, open_loop,
+           LoadProbe{open_loop, config.file, config.folder, *config.registries, probed_peaks()},
+           e.system_properties().replicas, closed_loop});
     }
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
     constexpr double kTypicalFurtherSearches = 18;
@@ -124,6 +126,23 @@ class CapacitySearch {
   }
 
  private:
+  /// A cell holds its own peak, and --rate replaces steps as `--set rate` does.
+  ProbedPeaks probed_peaks() const {
+    if (has_challenges_ || !options_.rate) return ProbedPeaks::none;
+    return options_.is_configured_rate ? ProbedPeaks::all : ProbedPeaks::of_cycles;
+  }
+
+  /// See SizedCluster::peak_rate.
+  double peak_rate_at(std::size_t index, std::uint32_t nodes) const {
+    const double factor = designs_[index].probe.held_peak_factor();
+    if (!has_challenges_) return factor == 1 ? NAN : factor * rate_;
+    const Point& first = config_.points[designs_[index].point];
+    if (value_at(first.config, kAtPeakSetting) == nullptr) return NAN;
+    const std::optional<VaryingRate> rate = time_scales_of(scenario_at(index, nodes)).rate;
+    return rate && rate->is_held_at_peak ? rate->peak.per_second / first.challenge_rate_factor
+                                         : NAN;
+  }
+
   /// 1 / the predicted imbalance of each seed. Predicting costs as much as the search, so a design
   /// reuses the values of an earlier one whose first predictions are identical.
   std::vector<double> predict_evenness(const SearchedDesign& design) const {
@@ -152,6 +171,7 @@ class CapacitySearch {
       problem.failed = search.failed;
       result.sized = size_with_headroom(problem);
     }
+    if (result.sized.nodes > 0) result.sized.peak_rate = peak_rate_at(index, result.sized.nodes);
     // Trials count the stored data only if it is limited.
     if (result.sized.nodes > 0 && std::isnan(result.sized.fullest_node_bytes))
       result.sized.fullest_node_bytes =
@@ -249,11 +269,11 @@ class CapacitySearch {
     LimitSearch like = make_capacity_search(design, options_.objective, options_.spare, rate_);
     if (!options_.rate || has_challenges_) return like;
     // With an even load, this many nodes would be fully utilized.
-    const double fewest =
-        std::min<double>(design.probe.max_nodes(),
-                         round_up_to_whole_shards(
-                             rate_ / design.probe.saturation_rate_per_s() * design.probe.nodes(),
-                             design.probe.nodes_per_shard()));
+    const double fewest = std::min<double>(
+        design.probe.max_nodes(),
+        round_up_to_whole_shards(rate_ * design.probe.held_peak_factor() /
+                                     design.probe.saturation_rate_per_s() * design.probe.nodes(),
+                                 design.probe.nodes_per_shard()));
     like.max_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kIdleUtilization);
     like.max_nodes = std::max<double>(like.max_nodes, design.probe.nodes());  // known to be valid
     like.next = std::max<double>(fewest, like.nodes);

@@ -305,9 +305,10 @@ class CapacityWriter {
   void write_min_cluster_size() {
     for (const RankedGroup& g : ranking_.groups) {
       if (!result_of(ranking_.points[g.order[0]]).error.empty()) continue;
+      const SizedCluster& sized = result_of(ranking_.points[g.order[0]]).sized;
       doc_.summary(fmt::format("{}Fewest nodes for {}{}: {}",
                                g.conditions.empty() ? "" : "[" + design_name(g.conditions) + "] ",
-                               format_rate(options_.rate->per_second), describe_survived_failure(),
+                               sized_load_text(sized, *options_.rate), describe_survived_failure(),
                                describe_min_cluster_size(g)));
     }
   }

@@ -12,7 +12,9 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/config/challenge_errors.h"
+#include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
@@ -81,15 +83,23 @@ ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
       options_(options),
       after_run_(std::move(after_run)),
       design_(without_challenge(config.points[point].values)) {
-  const Scenario first = config.scenario(point);
-  const auto [pace, rate] = build_scenario_workload(first)->pace();
+  // The search scales a cycle or steps as they are written, but replaces a file by a constant rate.
+  JsonValue settings = config.points[point].config;
+  const JsonValue* steps = value_at(config.points[point].config, kSearchedRate);
+  if (steps == nullptr || steps->is_array() || parse_rate(*steps).value)
+    take_setting_from_config(settings, kAtPeakSetting);
+  const Scenario first =
+      read_scenario(settings, config.file, config.folder, *config.registries).scenario;
+  auto [pace, rate] = build_scenario_workload(first)->pace();
+  if (const auto varying = time_scales_of(first).rate;
+      varying && (rate == 0 || varying->steps.empty()))
+    rate = varying->usual.per_second;
   if (pace != kSearchedRate || config.points[point].closed_loop) {
     throw UsageError(fmt::format(
         "{}: with challenges, capacity varies {}, which a trace or a closed loop does not have",
         config.file, kSearchedRate));
   }
   configured_rate_ = rate / config.points[point].challenge_rate_factor;
-  const JsonValue* steps = value_at(config.points[point].config, kSearchedRate);
   unit_rate_ = steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
                                                      : JsonValue::of_number("1");
   challenges_ = {first.challenge.name};
@@ -150,10 +160,9 @@ const LoadOutcome& ChallengeTrials::outcome_of(std::size_t test, double load, st
     const Scenario full = config.scenario(0);
     if (may_screen && shorten_for_screening(config, 0)) {
       measure(config.scenario(0));
-      outcome.is_screened = is_quick_
-                                ? does_screening_give_estimate(config.points[0], *outcome.metrics,
-                                                               1 - config_.notes.headroom)
-                                : is_screening_conclusive(config.points[0], *outcome.metrics, 1);
+      outcome.is_screened = is_quick_ ? does_screening_give_estimate(full, *outcome.metrics,
+                                                                     1 - config_.notes.headroom)
+                                      : is_screening_conclusive(full, *outcome.metrics, 1);
     }
     if (!outcome.is_screened) measure(full);
   } catch (const UsageError& e) {

@@ -139,7 +139,8 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
           {"fullest_node_bytes", if_sized(sized.fullest_node_bytes)},
           {"space_utilization", if_sized(sized.space_utilization)},
           {"recommended", sized.is_recommended},
-          {"estimate", sized.is_estimate}};
+          {"estimate", sized.is_estimate},
+          {"peak_rate_per_s", json_of_number(sized.peak_rate)}};
 }
 
 void SizingOutput::append_columns_to(DataTable& csv) const {
@@ -164,7 +165,7 @@ std::string SizingOutput::recommendation(const SustainedLoad& design) const {
   if (sized.routers > 0) machines.push_back(format_counted_noun(sized.routers, "router"));
   const std::string name = name_of(design);
   return fmt::format("Recommended for {} with {:g}% headroom: {}{}, limited by {}{}",
-                     format_rate(options_.rate->per_second), 100 * config_.notes.headroom,
+                     sized_load_text(sized, *options_.rate), 100 * config_.notes.headroom,
                      name.empty() ? "" : '"' + name + "\" on ", join_with_and(machines),
                      size_limit_text(sized), sized.is_estimate ? " (estimate)" : "");
 }
@@ -219,6 +220,11 @@ Document SizingOutput::verdict() const {
           .verbatim(run_command(design));
   }
   return doc;
+}
+
+std::string sized_load_text(const SizedCluster& sized, Rate rate) {
+  return std::isnan(sized.peak_rate) ? format_rate(rate.per_second)
+                                     : "a peak of " + format_rate(sized.peak_rate);
 }
 
 }  // namespace shardsim

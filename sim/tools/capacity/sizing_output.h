@@ -34,4 +34,7 @@ class SizingOutput {
   const CapacityOptions& options_;
 };
 
+/// "5.00k ops/s", or "a peak of 9.00k ops/s".
+std::string sized_load_text(const SizedCluster& sized, Rate rate);
+
 }  // namespace shardsim

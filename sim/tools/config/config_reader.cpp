@@ -429,7 +429,7 @@ class ConfigReader {
       }
       apply_input_file_defaults(config, scenario, config_, trace_lengths_);
       warn_of_tables_exempt_from_swept_placement(scenario, point.values);
-      for (const Problem& p : late_load_change_warnings(scenario, report.values)) warn_once(p);
+      for (const Problem& p : late_load_change_warnings(scenario)) warn_once(p);
     }
     for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
       const std::string at = fmt::format("/accept/{}", i);

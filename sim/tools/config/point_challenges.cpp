@@ -1,17 +1,21 @@
 #include "sim/tools/config/point_challenges.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
 #include "sim/config/quantities.h"
 #include "sim/scenario/run.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/point_selection.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/strengths.h"
 #include "sim/tools/config/workload_shorthands.h"
+#include "sim/tools/output/metric_labels.h"
 
 namespace shardsim {
 
@@ -22,6 +26,36 @@ double rate_in_challenge(const NamedChallenge& challenge, double normal_per_s) {
   const JsonValue* factor = find_swept_value(challenge.changes, kRateFactorSetting);
   return (rate == nullptr ? normal_per_s : parse_rate(*rate).value.value_or(Rate{NAN}).per_second) *
          (factor == nullptr ? 1 : parse_real(*factor).value.value_or(NAN));
+}
+
+/// In requests/s; NaN if the rate is not constant.
+double constant_rate_in(const ReadReport& report) {
+  const auto rate = std::ranges::find(report.values, kRateTarget, &ResolvedValue::pointer);
+  if (rate == report.values.end()) return NAN;
+  return parse_rate(parse_json(rate->value, rate->pointer)).value.value_or(Rate{NAN}).per_second;
+}
+
+/// Arrivals that a challenge states run as written.
+bool runs_at_peak(const NamedChallenge& challenge, const Point& plain, const Scenario& scenario,
+                  const VaryingRate& rate) {
+  if (const JsonValue* own = find_swept_value(challenge.changes, kAtPeakSetting))
+    return own->boolean;
+  if (value_at(plain.config, kAtPeakSetting) != nullptr) return rate.is_held_at_peak;
+  const auto states_arrivals = [](const auto& change) {
+    return is_within(change.first, "/workload/arrivals");
+  };
+  const JsonValue* own = find_swept_value(challenge.section, "/challenge/window");
+  Duration window = scenario.challenge.window;
+  if (own != nullptr) window = parse_duration(*own).value.value_or(window);
+  return std::ranges::none_of(challenge.changes, states_arrivals) &&
+         is_judged_at_peak(scenario, rate, window);
+}
+
+std::string peak_line(const VaryingRate& rate) {
+  return fmt::format(
+      "Peak: the stated load is judged at its highest rate, {}, which is {:.3g}x its {}",
+      format_rate(rate.peak.per_second), rate.peak.per_second / rate.usual.per_second,
+      rate.steps.empty() ? "mean" : "first step");
 }
 
 /// Whether --set takes the name alone for this strength.
@@ -40,11 +74,8 @@ Selection with_challenge_name(Selection values, const std::string& name) {
 }
 
 double constant_rate_of(const Point& point, const ConfigFile& config) {
-  const ReadReport report =
-      read_scenario(point.config, config.file, config.folder, *config.registries).report;
-  const auto rate = std::ranges::find(report.values, kRateTarget, &ResolvedValue::pointer);
-  if (rate == report.values.end()) return NAN;
-  return parse_rate(parse_json(rate->value, config.file)).value.value_or(Rate{NAN}).per_second;
+  return constant_rate_in(
+      read_scenario(point.config, config.file, config.folder, *config.registries).report);
 }
 
 std::vector<NamedChallenge> PointChallenges::read(const TopSettings& top, const JsonValue& root) {
@@ -102,8 +133,14 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
     }
   }
   if (config_.challenges.empty()) return selected;
-  const double normal_rate = constant_rate_of(plain, config_);
+  const ReadScenario read =
+      read_scenario(plain.config, config_.file, config_.folder, *config_.registries);
+  const std::optional<VaryingRate> varying =
+      read.report.errors.empty() ? time_scales_of(read.scenario).rate : std::nullopt;
   for (NamedChallenge& challenge : selected) {
+    const bool is_at_peak = varying && runs_at_peak(challenge, plain, read.scenario, *varying);
+    const double normal_rate =
+        is_at_peak ? varying->peak.per_second : constant_rate_in(read.report);
     const NormalLoad load{plain.config, rate_in_challenge(challenge, normal_rate),
                           [&] { return write_share_of(plain); }};
     ChallengeStrength strength =
@@ -113,6 +150,10 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
     }
     config_.notes.strengths[with_challenge_name(plain.values, challenge.name)] =
         std::move(strength);
+    if (!is_at_peak) continue;
+    append_unique(config_.notes.lines, peak_line(*varying));
+    if (!varying->is_held_at_peak)
+      replace_setting_value(challenge.changes, kAtPeakSetting, JsonValue::of_bool(true));
   }
   const JsonValue* follows_skew = value_at(plain.config, "/workload/history/follows_skew");
   config_.notes.large_keys_store_more = follows_skew != nullptr && follows_skew->boolean;

@@ -19,7 +19,7 @@ class PointChallenges {
   /// Returns all challenges as they are written. `root` has the settings of a run.
   std::vector<NamedChallenge> read(const TopSettings& top, const JsonValue& root);
   /// Applies `swept` and the strengths to the `selected` challenges of the point `plain`, and adds
-  /// the strengths to the config's notes.
+  /// the strengths to the config's notes. A rate that varies is held at its peak.
   std::vector<NamedChallenge> of_point(const Point& plain, const SweepValues& swept,
                                        std::vector<NamedChallenge> selected);
 

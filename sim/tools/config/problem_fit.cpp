@@ -127,10 +127,7 @@ bool strikes_only_caches(const NamedChallenge& challenge) {
 }
 
 bool states_nonzero_time(const JsonValue& value) {
-  return (!value.is_number() && parse_duration(value).value > Duration{0}) ||
-         std::ranges::any_of(value.elements, states_nonzero_time) ||
-         std::ranges::any_of(value.members,
-                             [](const auto& m) { return states_nonzero_time(m.second); });
+  return parse_duration(value).value > Duration{0};
 }
 
 }  // namespace
@@ -258,21 +255,12 @@ void ProblemFit::note_kind_of_challenge(const Point& point) {
   const auto challenge = std::ranges::find(challenges_, point.challenge, &NamedChallenge::name);
   if (challenge == challenges_.end()) return;
   const auto is_timed_value = [](const auto& v) { return states_nonzero_time(v.second); };
-  const auto is_timed_section = [&](const char* name) {
-    const JsonValue* section = value_at(point.config, name);
-    return section != nullptr && states_nonzero_time(*section);
-  };
   const auto is_stated_by_user = [&](const char* setting) {
     const JsonValue* time = value_at(point.config, setting);
     return time != nullptr && (!time->is_assumed || is_from_option(*time)) &&
            states_nonzero_time(*time);
   };
   if (std::ranges::any_of(challenge->section, is_timed_value) ||
-      std::ranges::any_of(challenge->changes, is_timed_value) ||
-      std::ranges::any_of(
-          std::array{"/workload", "/events", "/faults", "/cluster/node/pauses", "/cluster/classes",
-                     "/video/rising", "/time_series/roll_over", "/feed/watch"},
-          is_timed_section) ||
       std::ranges::any_of(std::array{"/warmup", "/challenge/at", kTimeToAdapt, "/challenge/window"},
                           is_stated_by_user))
     config_.notes.with_own_times.insert(point.challenge);

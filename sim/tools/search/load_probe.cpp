@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
 #include <mutex>
@@ -15,6 +16,9 @@
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/sample_plan.h"
+#include "sim/scenario/time_scales.h"
+#include "sim/tools/config/challenges.h"
+#include "sim/tools/config/expanding_point.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/settings/schema_settings.h"
@@ -152,14 +156,6 @@ double recovery_time_s(const RareClass& request, double utilization) {
   return request.burst_s / std::max(1 - utilization, kMinIdleShare);
 }
 
-bool has_timed_requests(const JsonValue& config) {
-  const auto is_set = [&](std::string_view setting) {
-    const JsonValue* value = value_at(config, setting);
-    return value != nullptr && !(value->elements.empty() && value->members.empty());
-  };
-  return is_set("/workload/keys/flash") || is_set("/video/rising") || is_set("/feed/watch");
-}
-
 JsonValue config_without_events(JsonValue config) {
   std::erase_if(config.members,
                 [](const auto& m) { return m.first == "events" || m.first == "faults"; });
@@ -175,17 +171,20 @@ LoadProbe::LoadProbe(const ConfigFile& config, std::size_t point)
     : LoadProbe(config.points.at(point).config, config.file, config.folder, *config.registries) {}
 
 LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
-                     const Registries& registries)
+                     const Registries& registries, ProbedPeaks peaks)
     : file_(file),
       folder_(folder),
       registries_(&registries),
       rough_(std::make_shared<RoughDemands>()) {
-  Scenario scenario = read_valid_scenario(config, file, folder, registries);
+  JsonValue as_written = config;
+  const std::optional<JsonValue> at_peak = take_setting_from_config(as_written, kAtPeakSetting);
+  Scenario scenario = read_valid_scenario(as_written, file, folder, registries);
   if (scenario.study() != nullptr)
     throw UsageError(file + ": a lab study has no requests, so it has no max throughput");
   seed_ = scenario.seed;
   nodes_ = scenario.cluster.nodes;
   steady_ = scenario.has_static_cluster_and_placement();
+  has_planner_ = scenario.system_properties().has_planner;
   topology_ = scenario.cluster.topology;
   resolved_ = settings_to_vary(scenario, config, file);
   unresolve_optional_defaults(resolved_, config);
@@ -209,36 +208,52 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
     repeat_after_s_ = seconds(parse_duration(*own).value.value_or(Duration{0}));
     if (!steady_ && workload->length()) repeat_after_s_ = sending_s_;
   }
-  const SampleRules rules = sample_rules(scenario, *workload);
-  adapts_in_ = rules.adapts_in;
-  adapts_ = adapts_in_ > Duration{0} || rules.effects_last > Duration{0};
+  const TimeScales scales = time_scales_of(scenario);
+  adapts_in_ = scales.adapts_in;
+  adapts_ = adapts_in_ > Duration{0} || scales.effects_last > Duration{0};
   inserts_ = !trace_ && workload->popularity().key_count > workload->key_count();
-  if (!trace_ && rate_ > 0) {
-    // scenario() replaces a schedule of rates by a constant, but keeps bursts and daily cycles.
-    const JsonValue* process = value_at(resolved_, "/workload/arrivals/process");
-    if (process != nullptr && (process->text == "on_off" || process->text == "diurnal")) {
-      rates_ = offered_rates(*build_scenario_workload(this->scenario(rate_, nodes_, 0)),
-                             scenario.duration);
-      peak_to_mean_ = peak_rate_until(rates_, scenario.duration) / rate_;
-    }
+  if (scales.rate) plan_for_peak(scenario, *scales.rate, peaks, at_peak ? &*at_peak : nullptr);
+  const bool keeps_cycle = scales.rate && scales.rate->period > Duration{0} &&
+                           value_at(resolved_, "/workload/arrivals/period") != nullptr;
+  if (rate_ > 0 && (scales.has_bursts || keeps_cycle)) {
+    rates_ = offered_rates(*build_scenario_workload(this->scenario(rate_, nodes_, 0)),
+                           scenario.duration);
+    peak_to_mean_ = peak_rate_until(rates_, scenario.duration) / rate_;
   }
-  has_timed_load_ = !rates_.empty() || has_timed_requests(resolved_);
+  changes_ = {scales.changes, scenario.duration};
+  // The demand is that after a lasting change.
+  if (steady_ && kept_steps_.empty() && !changes_.begins_briefly())
+    changes_.shift(resolved_, Duration{0});
+  has_timed_load_ = !rates_.empty() || !kept_steps_.empty() || !scales.changes.empty();
   // Provisioned capacity adapts only while it throttles, and saves burst capacity at a low rate.
   const JsonValue* capacity = value_at(resolved_, "/store/capacity");
   ramps_ = adapts_in_ > Duration{0} && steady_ && !trace_ && !has_timed_load_ &&
            (capacity == nullptr || !capacity->is_object());
   // State that depends on all earlier requests, as in time windows, has no declared time scale.
-  const bool has_long_memory =
-      !adapts_ && !scenario.system_part<RunEstimates>().sample_rules(false).needs_all.empty();
+  const bool has_long_memory = !adapts_ && !scales.needs_all.empty();
   varies_ = has_long_memory || !rates_.empty() || workload->popularity().groups.empty() ||
-            has_occasional_stalls(scenario.cluster.node);
-  if (steady_ || scenario.cluster.autoscaling.on || scenario.system_properties().has_planner)
-    return;
+            scales.has_stalls;
+  if (steady_ || scenario.cluster.autoscaling.on || has_planner_) return;
   without_events_ =
-      std::make_shared<LoadProbe>(config_without_events(config), file, folder, registries);
+      std::make_shared<LoadProbe>(config_without_events(config), file, folder, registries, peaks);
   grows_in_warmup_ = std::ranges::any_of(scenario.events, [&](const EventConfig& e) {
     return e.at <= scenario.warmup && (e.add_nodes || !e.resize.empty());
   });
+}
+
+void LoadProbe::plan_for_peak(const Scenario& scenario, const VaryingRate& rate, ProbedPeaks peaks,
+                              const JsonValue* stated) {
+  const bool is_cycle = rate.period > Duration{0};
+  if (rate_ == 0) rate_ = rate.usual.per_second;  // the load begins after the configured run
+  if (peaks == ProbedPeaks::none || (peaks == ProbedPeaks::of_cycles && !is_cycle)) return;
+  if (stated != nullptr ? !stated->boolean
+                        : !is_judged_at_peak(scenario, rate, scenario.challenge.window)) {
+    kept_steps_ = rate.steps;
+    return;
+  }
+  peak_to_mean_ = held_peak_factor_ =
+      rate.peak.per_second / (peaks == ProbedPeaks::all ? rate_ : rate.usual.per_second);
+  if (is_cycle) set_value(resolved_, "/workload/arrivals", JsonValue::of_object());
 }
 
 RequestDemand LoadProbe::unthrottled_demand(double rate, std::uint32_t nodes,
@@ -303,12 +318,38 @@ std::vector<double> LoadProbe::predicted_inverse_imbalance_per_seed(std::uint32_
   return evenness;
 }
 
+void LoadProbe::set_arrival_rate(JsonValue& config, double rate,
+                                 std::span<const RateStep> steps) const {
+  const auto set = [&config](double factor, std::span<const RateStep> schedule) {
+    JsonValue list{.kind = JsonValue::Kind::array};
+    for (const RateStep& step : schedule) {
+      list.elements.push_back(
+          {.kind = JsonValue::Kind::array,
+           .elements = {JsonValue::of_string(text_of(step.at)),
+                        JsonValue::of_number(fmt::format("{}", factor * step.rate.per_second))}});
+    }
+    set_value(config, kRateSetting, schedule.size() > 1 ? list : list.elements[0].elements[1]);
+  };
+  if (!kept_steps_.empty()) return set(rate / rate_, kept_steps_);
+  const std::array constant{RateStep{.rate = Rate{rate}}};
+  if (steps.size() < 2) steps = constant;
+  if (held_peak_factor_ == 1) return set(1, steps);
+  set(1, constant);
+  const JsonValue nominal = config;
+  set(held_peak_factor_, steps);
+  keep_normal_history(config, nominal);
+}
+
 Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t replication,
-                             std::span<const RateStep> steps, bool has_quick_failover) const {
-  JsonValue changed = resolved_;
-  if (has_quick_failover) shorten_failover(changed);
-  const auto set = [&changed](std::string_view pointer, const auto& number) {
-    set_value(changed, pointer, JsonValue::of_number(fmt::format("{}", number)));
+                             std::span<const RateStep> steps) const {
+  return scenario_from(resolved_, rate, nodes, replication, steps);
+}
+
+Scenario LoadProbe::scenario_from(JsonValue settings, double rate, std::uint32_t nodes,
+                                  std::uint32_t replication,
+                                  std::span<const RateStep> steps) const {
+  const auto set = [&settings](std::string_view pointer, const auto& number) {
+    set_value(settings, pointer, JsonValue::of_number(fmt::format("{}", number)));
   };
   if (trace_) {
     set(kTraceSpeedSetting, speed_ * rate / rate_);
@@ -317,28 +358,20 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
     const double part_s = repeat_after_s_ * rate_ / rate;
     if (part_s > 0) {
       const Duration part{std::max<std::int64_t>(1, std::llround(std::min(part_s, 1e9) * 1e9))};
-      set_value(changed, kTraceRepeatSetting, JsonValue::of_string(text_of(part)));
+      set_value(settings, kTraceRepeatSetting, JsonValue::of_string(text_of(part)));
     }
-  } else if (steps.size() > 1) {
-    JsonValue list{.kind = JsonValue::Kind::array};
-    for (const RateStep& step : steps) {
-      list.elements.push_back(
-          {.kind = JsonValue::Kind::array,
-           .elements = {JsonValue::of_string(text_of(step.at)),
-                        JsonValue::of_number(fmt::format("{}", step.rate.per_second))}});
-    }
-    set_value(changed, kRateSetting, std::move(list));
   } else {
-    set(kRateSetting, rate);
+    set_arrival_rate(settings, rate, steps);
   }
   set("/cluster/nodes", nodes);
   set("/seed", replication_seed(seed_, replication));
-  Scenario scenario = read_valid_scenario(changed, file_, folder_, *registries_);
+  Scenario scenario = read_valid_scenario(settings, file_, folder_, *registries_);
   const std::vector<Problem> wrong = scenario.validation_errors();
   if (!wrong.empty()) throw UsageError(wrong);
   scenario.challenge.on = false;
   scenario.sample_above.reset();  // a trial must see queues grow
   scenario.fills_caches = steps.empty() ? RateStep{.rate = Rate{rate}} : steps.back();
+  scenario.fills_caches->rate.per_second *= held_peak_factor_;
   return scenario;
 }
 
@@ -396,6 +429,8 @@ void LoadProbe::limit_window(LoadTestPlan& plan, double rate, const RequestDeman
     const double cold_s = budget_s + std::min(adapted_s, kAdaptationFactor * max_s);
     warmup_s = std::max(warmup_s, std::min(cold_s, available_s - budget_s));
   }
+  budget_s += seconds(changes_.extra_time());
+  plan.min_s += seconds(changes_.extra_time());
   if (warmup_s + budget_s > available_s) {
     warmup_s = shape.has_failover ? available_s / 4 : 0;
     budget_s = available_s - warmup_s;
@@ -408,20 +443,28 @@ void LoadProbe::limit_window(LoadTestPlan& plan, double rate, const RequestDeman
 
 LoadTestPlan LoadProbe::plan_test(double rate, std::uint32_t nodes, std::uint32_t replication,
                                   const RequestDemand& demand, const LoadTestShape& shape) const {
+  const bool is_shortened =
+      (steady_ || (shape.drops_events && !has_planner_)) && kept_steps_.empty();
+  JsonValue settings = resolved_;
+  if (shape.has_failover && (steady_ || shape.drops_events)) shorten_failover(settings);
+  if (is_shortened) changes_.shift(settings, Duration{0});
   const auto at_rate = [&](double offered) {
     const auto steps = ramp_to(offered, ramps_ ? adapts_in_ : Duration{0}, demand);
-    LoadTestPlan plan{.scenario = scenario(offered, nodes, replication, steps,
-                                           shape.has_failover && (steady_ || shape.drops_events)),
+    LoadTestPlan plan{.scenario = scenario_from(settings, offered, nodes, replication, steps),
                       .ramp = steps.back().at};
     if (shape.drops_events) {
       plan.scenario.events.clear();
       plan.scenario.faults.clear();
       plan.scenario.cluster.autoscaling.on = false;
     }
-    if (plan.scenario.has_static_cluster_and_placement()) limit_window(plan, rate, demand, shape);
+    if (is_shortened) limit_window(plan, rate, demand, shape);
     return plan;
   };
   LoadTestPlan plan = at_rate(rate);
+  if (is_shortened && changes_.would_pass_during(plan.scenario.warmup)) {
+    changes_.shift(settings, plan.scenario.warmup);
+    plan = at_rate(rate);
+  }
   // A test that ends before the config's peak gets as high a peak of its own.
   const double peak = peak_rate_until(rates_, plan.scenario.duration);
   if (peak > 0) return at_rate(rate * peak_to_mean_ * rate_ / peak);

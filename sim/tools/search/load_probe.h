@@ -12,6 +12,7 @@
 #include "sim/scenario/demand.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/search/trial_changes.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/run_record.h"
 
@@ -51,11 +52,12 @@ bool can_budget_decide(const RequestDemand& demand);
 /// bottleneck at `utilization`.
 double recovery_time_s(const RareClass& request, double utilization);
 
-/// Whether a part of the workload begins at a configured time.
-bool has_timed_requests(const JsonValue& config);
-
 /// The config of a single run, without its events and faults.
 JsonValue config_without_events(JsonValue config);
+
+/// Which varying rates a probe tests at their peak. Otherwise a constant replaces steps, and a
+/// cycle runs as written.
+enum class ProbedPeaks : std::uint8_t { none, of_cycles, all };
 
 /// Runs one sweep point of a config at any request rate and cluster size. A trace's rate is changed
 /// through its replay speed.
@@ -65,9 +67,11 @@ class LoadProbe {
   LoadProbe(const ConfigFile& config, std::size_t point);
   /// Probes the config of a single run; `file` and `folder` are as in ConfigFile.
   LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
-            const Registries& registries);
+            const Registries& registries, ProbedPeaks peaks = ProbedPeaks::none);
 
   double rate() const { return rate_; }  ///< the configured mean rate, in requests/s
+  /// Runs have this multiple of their nominal rate; 1 unless they are held at a peak.
+  double held_peak_factor() const { return held_peak_factor_; }
   /// The demand near saturation. `similar` is an earlier result of this function, whose rate is
   /// used again; may be null.
   RequestDemand demand(std::uint32_t nodes, std::uint32_t replication, const RequestDemand* similar,
@@ -108,7 +112,7 @@ class LoadProbe {
   /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
   /// config is invalid with this number of nodes. `steps`, if any, replace the constant rate.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication,
-                    std::span<const RateStep> steps = {}, bool has_quick_failover = false) const;
+                    std::span<const RateStep> steps = {}) const;
   /// The same with the warm-up and budget of a load test, which follow from `demand`. A config with
   /// events, faults or a planner keeps its length, because they have fixed times.
   LoadTestPlan plan_test(double rate, std::uint32_t nodes, std::uint32_t replication,
@@ -119,6 +123,12 @@ class LoadProbe {
 
  private:
   struct RoughDemands;
+  void plan_for_peak(const Scenario& scenario, const VaryingRate& rate, ProbedPeaks peaks,
+                     const JsonValue* stated);
+  void set_arrival_rate(JsonValue& config, double rate, std::span<const RateStep> steps) const;
+  /// scenario() from other `settings` than the resolved ones.
+  Scenario scenario_from(JsonValue settings, double rate, std::uint32_t nodes,
+                         std::uint32_t replication, std::span<const RateStep> steps) const;
   /// Measures at this rate, or at a lower one if a quota refuses requests.
   RequestDemand unthrottled_demand(double rate, std::uint32_t nodes, std::uint32_t replication,
                                    double precision, const RequestDemand* similar) const;
@@ -142,10 +152,15 @@ class LoadProbe {
   double rate_{};
   std::vector<RatePeriod> rates_;  ///< of a generated workload whose rate varies; otherwise empty
   double peak_to_mean_{1};
+  double held_peak_factor_{1};
+  std::vector<RateStep>
+      kept_steps_;  ///< that run as written, for the whole duration; usually empty
+  TrialChanges changes_;
   std::shared_ptr<RoughDemands> rough_;
   std::shared_ptr<const LoadProbe> without_events_;
   bool grows_in_warmup_{};
   bool steady_{};
+  bool has_planner_{};
   bool varies_{};  ///< the load or the nodes' speed changes over time, so runs should be long
   bool adapts_{};
   Duration adapts_in_{};   ///< see SampleRules

@@ -23,7 +23,8 @@ struct SizedCluster {
   double fullest_node_bytes{NAN};
   double space_utilization{NAN};  ///< NaN if the space is unlimited
   bool is_recommended{};
-  bool is_estimate{};  ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
+  bool is_estimate{};     ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
+  double peak_rate{NAN};  ///< in requests/s; NaN unless a varying rate was held at its peak
 };
 
 }  // namespace shardsim

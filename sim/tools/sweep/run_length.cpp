@@ -10,9 +10,9 @@
 
 #include "sim/config/quantities.h"
 #include "sim/scenario/run.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/search/load_probe.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
@@ -40,9 +40,8 @@ bool is_request_latency(std::string_view metric) {
 bool leaves_run_length_open(const Point& point) {
   constexpr std::array kLengthSettings{"/duration", "/warmup", "/detail", "/sample_above",
                                        "/challenge"};
-  const JsonValue* drift = value_at(point.config, "/workload/keys/drift");
   return point.stationary && !point.closed_loop &&
-         (drift == nullptr || compact_json_text(*drift) == "0") &&
+
          std::ranges::none_of(kLengthSettings, [&](const char* setting) {
            return value_at(point.config, setting) != nullptr;
          });
@@ -99,9 +98,10 @@ std::pair<double, double> needed_warmup_and_measured_s(const Scenario& scenario,
 std::optional<RunLength> shortest_length_of_point(const Scenario& scenario, const Pilot& pilot,
                                                   double tail_share, bool has_rare_calls) {
   const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
+  const TimeScales scales = time_scales_of(scenario);
   // A very large cluster gets no pilot run, so its latency is unknown.
-  if (!is_time_invariant(scenario, *workload) || has_occasional_stalls(scenario.cluster.node) ||
-      !(pilot.slowest_latency_s > 0) || sample_rules(scenario, *workload).rhythm > Duration{0})
+  if (!is_time_invariant(scenario, *workload) || scales.has_stalls || scales.drifts ||
+      !scales.changes.empty() || !(pilot.slowest_latency_s > 0) || scales.rhythm > Duration{0})
     return {};
   const auto [warmup_s, measured_s] =
       needed_warmup_and_measured_s(scenario, *workload, pilot, tail_share, has_rare_calls);
@@ -116,7 +116,7 @@ std::string sufficient_duration_text(const ConfigFile& config, const Pilot& pilo
   const Scenario& scenario = *config.first;
   const Point& point = config.points.front();
   const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
-  if (workload->length() || has_timed_requests(point.config) || point.has_controller ||
+  if (workload->length() || !time_scales_of(scenario).changes.empty() || point.has_controller ||
       !scenario.faults.empty() || !(point.closed_loop || has_constant_rate(scenario, *workload)))
     return "a shorter /duration is faster, but misses later changes of the load or the cluster";
   const SampleRules rules = sample_rules(scenario, *workload);

@@ -41,7 +41,7 @@ struct ProblemNotes {
   bool large_keys_store_more{};
   bool is_quick{};
   std::optional<BreakingPoint> breaking_point{};
-  std::set<std::string> with_own_times{};     ///< the challenges that screening must not shorten
+  std::set<std::string> with_own_times{};     ///< the challenges whose phases have stated lengths
   std::set<std::string> common_challenges{};  ///< the built-in ones with unchanged events
 
   /// The place of a point's design in `by_simplicity`; those without one come last.

@@ -164,7 +164,8 @@ class ScorecardRuns {
   bool is_conclusive(std::size_t run) const {
     const RunRecord& record = records_.at(run);
     return !record.is_screened ||
-           is_screening_conclusive(config_.points[run], record.metrics, 1 - config_.notes.headroom);
+           is_screening_conclusive(*config_.known_scenario(run), record.metrics,
+                                   1 - config_.notes.headroom);
   }
 
   void forget_short_runs(const Runs& runs) {

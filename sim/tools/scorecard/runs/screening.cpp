@@ -4,10 +4,12 @@
 #include <cstdint>
 #include <utility>
 
+#include "sim/cluster/read_guarantees.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/certain_overload.h"
 #include "sim/scenario/growth_watch.h"
+#include "sim/scenario/time_scales.h"
 
 namespace shardsim {
 
@@ -23,8 +25,24 @@ bool needs_full_length(const Point& point, const Scenario& scenario) {
          std::ranges::any_of(scenario.operations(), is_sent_batch);
 }
 
-bool may_need_time_to_adapt(const Point& cell) {
-  return value_at(cell.config, "/store/mitigations") != nullptr;
+/// Whether the `shortened` run would cut off or miss something that has a time of its own.
+bool has_own_time_scale(const Scenario& shortened, Duration full_length) {
+  const auto is_timed = [&](Duration at, std::optional<Duration> lasts) {
+    return (at > Duration{0} && at != shortened.challenge.at) ||
+           (lasts > Duration{0} && lasts < full_length);
+  };
+  const TimeScales scales = time_scales_of(shortened);
+  return scales.has_stalls || scales.has_changing_rate() ||
+         scales.last_change() > shortened.challenge.at || !shortened.faults.empty() ||
+         std::ranges::any_of(scales.changes,
+                             [&](const TimedChange& c) { return is_timed(c.at, c.lasts); }) ||
+         std::ranges::any_of(shortened.events,
+                             [&](const EventConfig& e) { return is_timed(e.at, e.lasting); });
+}
+
+bool may_need_time_to_adapt(const Scenario& cell) {
+  return time_scales_of(cell).adapts_in > Duration{0} ||
+         cell.system_part<ReadGuarantees>().may_cache_reads();
 }
 
 bool is_far_from_bounds(const ChallengeOutcome& outcome) {
@@ -53,7 +71,7 @@ bool shorten_for_screening(ConfigFile& config, std::size_t point) {
     set_value(shortened, setting, JsonValue::of_string(text_of(time)));
   const auto [scenario, report] =
       read_scenario(shortened, config.file, config.folder, *config.registries);
-  if (!report.errors.empty()) return false;
+  if (!report.errors.empty() || has_own_time_scale(scenario, full.duration)) return false;
   // `min_requests` and batches of background work may lengthen the run again.
   const Duration length =
       std::max(scenario.duration, scenario.warmup + min_growth_watch_time(scenario));
@@ -62,7 +80,8 @@ bool shorten_for_screening(ConfigFile& config, std::size_t point) {
   return true;
 }
 
-bool is_screening_conclusive(const Point& cell, const MetricValues& run, double max_utilization) {
+bool is_screening_conclusive(const Scenario& cell, const MetricValues& run,
+                             double max_utilization) {
   constexpr double kScreeningMargin = 0.2;  // short runs have erred by this much, both ways
   const ChallengeOutcome* outcome = run.challenge();
   if (outcome == nullptr) return false;
@@ -73,7 +92,7 @@ bool is_screening_conclusive(const Point& cell, const MetricValues& run, double 
              (outcome->is_streaming ? 1 : max_utilization) - kScreeningMargin;
 }
 
-bool does_screening_give_estimate(const Point& cell, const MetricValues& run,
+bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run,
                                   double max_utilization) {
   const ChallengeOutcome* outcome = run.challenge();
   if (outcome == nullptr) return false;

@@ -15,12 +15,12 @@ namespace shardsim {
 bool shorten_for_screening(ConfigFile& config, std::size_t point);
 
 /// Whether a short run needs no full one: it holds far from `max_utilization` and from every bound,
-/// or its overload is certain and its design has no mitigation that might need more time.
-bool is_screening_conclusive(const Point& cell, const MetricValues& run, double max_utilization);
+/// or its overload is certain and its design needs no time to adapt.
+bool is_screening_conclusive(const Scenario& cell, const MetricValues& run, double max_utilization);
 
 /// The weaker rule of `capacity --quick`, which needs no margin on either side of
 /// `max_utilization`.
-bool does_screening_give_estimate(const Point& cell, const MetricValues& run,
+bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run,
                                   double max_utilization);
 
 }  // namespace shardsim

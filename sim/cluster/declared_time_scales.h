@@ -1,0 +1,63 @@
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/cluster_config.h"
+#include "sim/cluster/system_parts.h"
+#include "sim/config/fields.h"
+#include "sim/engine/units.h"
+
+namespace shardsim {
+
+/// A change of the workload that begins at a stated time, such as a flash crowd.
+struct TimedChange {
+  std::string setting{};  ///< the JSON pointer of `at`
+  Duration at{};
+  std::optional<Duration> lasts{};  ///< 0 for a single moment, such as a post; nullopt for good
+  std::string ramp_setting{};       ///< empty if it has no ramp
+  Duration ramp{};
+};
+
+/// An arrival rate that follows a cycle or steps.
+struct VaryingRate {
+  Rate usual{};  ///< the mean of a cycle, or the first step above 0
+  Rate peak{};
+  Duration peak_lasts{};  ///< the longest time at the peak; for a cycle, that above the mean
+  Duration period{};      ///< 0 for steps
+  std::vector<RateStep> steps{};
+  bool is_held_at_peak{};  ///< by /workload/at_peak
+};
+
+/// What takes time in a run. Each component declares its own, and the tools derive from them how
+/// short a run may be. SampleRules has the system's period and its time to adapt.
+struct TimeScales : SampleRules {
+  std::vector<TimedChange> changes{};
+  std::optional<VaryingRate> rate{};
+  bool has_bursts{};  ///< requests arrive in bursts and pauses
+  bool drifts{};      ///< the popular keys change all the time
+  bool has_stalls{};  ///< nodes pause, compact or take snapshots now and then
+
+  /// When the last of `changes` is complete.
+  Duration last_change() const {
+    Duration last{};
+    for (const TimedChange& change : changes)
+      last = std::max(last, change.at + std::min(change.ramp, Duration::max() - change.at));
+    return last;
+  }
+  bool has_changing_rate() const { return has_bursts || (rate && !rate->is_held_at_peak); }
+};
+
+/// An optional part of a SystemModel or a WorkloadFactory; see system_parts.h.
+class DeclaredTimeScales {
+ public:
+  virtual ~DeclaredTimeScales() = default;
+  virtual void add_time_scales(TimeScales& /*scales*/) const {}
+};
+
+/// Defined beside the node's settings.
+void add_time_scales_of_node(const NodeConfig& node, TimeScales& scales);
+
+}  // namespace shardsim
