@@ -13,6 +13,7 @@
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
@@ -23,7 +24,8 @@ namespace {
 
 class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
                              public ReadGuarantees,
-                             public StatedAssumptions {
+                             public StatedAssumptions,
+                             public DeclaredSettingTraits {
  public:
   using ModelByRows::ModelByRows;
 
@@ -69,6 +71,10 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
     return all;
   }
 
+  SettingTraits setting_traits() const override {
+    return {.terms = {{"/analytics/partition_by", "w_choices", "W-Choices"}},
+            .stores_by_arrival_rate = true};
+  }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
     rules.effects_last = std::max(rules.effects_last, config_.cache);

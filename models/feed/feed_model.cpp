@@ -21,6 +21,7 @@
 #include "sim/cluster/derived_quantities.h"
 #include "sim/cluster/featured_metrics.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
@@ -37,7 +38,8 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                         public FeaturedMetrics,
                         public ReadGuarantees,
                         public DeclaredAccessPaths,
-                        public DeclaredTimeScales {
+                        public DeclaredTimeScales,
+                        public DeclaredSettingTraits {
  public:
   using ModelByRows::ModelByRows;
 
@@ -157,6 +159,18 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
   void add_time_scales(TimeScales& scales) const override {
     if (config_.watch.on)
       scales.changes.push_back({"/feed/watch/posts_at", config_.watch.posts_at, Duration{0}});
+  }
+  SettingTraits setting_traits() const override {
+    return {.terms = {{"/feed/fan_out", "write", "fan-out on write"},
+                      {"/feed/fan_out", "read", "fan-out on read"},
+                      {"/feed/fan_out", "hybrid", "hybrid fan-out"},
+                      {"/feed/fan_out", "rates", "fan-out by rates"},
+                      {"/feed/cache", "0s", "no cache"}},
+            .timed_sections = {{"/feed/watch"}},
+            .data_file = "/feed/graph",
+            .inputs_of_costs = {"/feed/page"},
+            .inputs_of_assumptions = {"/feed/followers"},
+            .stores_by_arrival_rate = true};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

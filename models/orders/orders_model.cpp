@@ -13,6 +13,8 @@
 #include "models/store/operation_rows.h"
 #include "sim/cluster/access_paths.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/setting_traits.h"
+#include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -21,7 +23,9 @@ namespace {
 
 class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
                           public ReadGuarantees,
-                          public DeclaredAccessPaths {
+                          public DeclaredAccessPaths,
+                          public DeclaredSettingTraits,
+                          public StatedAssumptions {
  public:
   using ModelByRows::ModelByRows;
 
@@ -91,6 +95,17 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
                                          const WorkloadInput& input) const override {
     return std::make_unique<OrdersWorkload>(std::move(base_workload), input, config_,
                                             store_.mitigations);
+  }
+  SettingTraits setting_traits() const override {
+    return {.mechanism_sections = {"/orders/split"},
+            .mechanism_values = {"global", "async"},
+            .terms = {{"/orders/order_ids", "with_shard", "shard in the order ID"}},
+            .stores_by_arrival_rate = true,
+            .has_lists_per_key = true};
+  }
+  std::vector<AssumedSetting> settings_of_stored_size(bool is_size_stated) const override {
+    if (is_size_stated || config_.retention) return {};
+    return {{"/orders/past_orders", "{} stored orders per customer"}};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

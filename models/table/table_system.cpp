@@ -21,6 +21,7 @@
 #include "models/table/table_advice.h"
 #include "models/table/table_fit.h"
 #include "sim/cluster/schema_facts.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {
@@ -30,7 +31,8 @@ namespace {
 class TableSystemModel final : public StoreModel,
                                public WorkloadMapping,
                                public SchemaFacts,
-                               public SchemaModel {
+                               public SchemaModel,
+                               public DeclaredSettingTraits {
  public:
   explicit TableSystemModel(const SystemContext& context) : StoreModel(context) {
     Objections none;
@@ -108,6 +110,9 @@ class TableSystemModel final : public StoreModel,
                      "count one copy of them for each new shard, and none for a removal"});
     }
     return all;
+  }
+  SettingTraits setting_traits() const override {
+    return {.mechanism_values = {"global", "async"}};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

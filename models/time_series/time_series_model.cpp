@@ -13,6 +13,7 @@
 #include "models/time_series/time_series_service.h"
 #include "sim/cluster/declared_time_scales.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
 
 namespace shardsim {
@@ -22,7 +23,8 @@ namespace {
 class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
                               public StatedAssumptions,
                               public ReadGuarantees,
-                              public DeclaredTimeScales {
+                              public DeclaredTimeScales,
+                              public DeclaredSettingTraits {
  public:
   using ModelByRows::ModelByRows;
 
@@ -77,6 +79,12 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   void add_time_scales(TimeScales& scales) const override {
     if (config_.roll_over.on)
       scales.changes.push_back({"/time_series/roll_over/at", config_.roll_over.at, Duration{0}});
+  }
+  SettingTraits setting_traits() const override {
+    return {.timed_sections = {{"/time_series/roll_over"}}, .has_lists_per_key = true};
+  }
+  std::vector<AssumedSetting> settings_of_stored_size(bool /*is_size_stated*/) const override {
+    return {{"/time_series/compression", "{}x compression"}};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

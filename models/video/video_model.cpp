@@ -17,6 +17,7 @@
 #include "sim/cluster/access_paths.h"
 #include "sim/cluster/declared_time_scales.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
@@ -31,7 +32,8 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
                          public StatedAssumptions,
                          public ReadGuarantees,
                          public DeclaredAccessPaths,
-                         public DeclaredTimeScales {
+                         public DeclaredTimeScales,
+                         public DeclaredSettingTraits {
  public:
   using ModelByRows::ModelByRows;
 
@@ -105,6 +107,14 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
                               .at = config_.rising.at,
                               .ramp_setting = "/video/rising/over",
                               .ramp = config_.rising.over});
+  }
+  SettingTraits setting_traits() const override {
+    return {.mechanism_values = {"global", "async"},
+            .terms = {{"/video/top_refresh", "0s", "no top-list cache"},
+                      {"/video/view_batch", "0s", "no batching"}},
+            .timed_sections = {{"/video/rising", "rising creator"}},
+            .data_file = "/video/catalog",
+            .data_file_overrides = true};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

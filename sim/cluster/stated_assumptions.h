@@ -11,6 +11,11 @@
 
 namespace shardsim {
 
+struct AssumedSetting {
+  const char* pointer;
+  const char* wording;  ///< "{}" stands for its value
+};
+
 /// An optional part of a SystemModel; see system_parts.h.
 class StatedAssumptions {
  public:
@@ -22,6 +27,10 @@ class StatedAssumptions {
   /// The settings without short names that can change a scorecard's recommendation, with their
   /// values: "feed.page=20".
   virtual std::vector<std::string> deciding_settings() const { return {}; }
+  /// The settings whose defaults decide how much is stored.
+  virtual std::vector<AssumedSetting> settings_of_stored_size(bool /*is_size_stated*/) const {
+    return {};
+  }
   /// A ratio of costs that decides the result; empty if there is none.
   virtual std::string deciding_costs(const ServiceConfig& /*service*/, Bytes /*value_size*/) const {
     return {};

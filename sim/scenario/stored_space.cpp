@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
 #include "sim/config/text.h"
@@ -81,7 +82,7 @@ std::vector<Problem> space_warnings(const Scenario& scenario) {
   std::vector<Problem> warnings;
   if (const auto workload = build_scenario_workload(scenario);
       workload->closed_loop_clients() > 0 && workload->history().size.count == 0 &&
-      is_listed(scenario.system().name, "feed analytics orders")) {
+      scenario.system_part<DeclaredSettingTraits>().setting_traits().stores_by_arrival_rate) {
     warnings.push_back({Problem::Kind::warning, "/workload/arrivals",
                         "closed-loop clients have no rate, so a retention adds no stored data",
                         "set data_size"});

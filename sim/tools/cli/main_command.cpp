@@ -23,6 +23,7 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/values/declared_traits.h"
 #include "sim/tools/values/metric_values.h"
 
 namespace shardsim {
@@ -213,6 +214,7 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
   const Terminal terminal = given.with_streams(out, err);
   clear_protected_input_files();
   register_metric_declarations([registries] { return metric_names(registries); });
+  register_setting_traits(registries);
   try {
     return parse_and_run(std::move(arguments), registries, terminal);
   } catch (const UsageError& e) {

@@ -39,6 +39,7 @@
 #include "sim/tools/config/unused_settings.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/settings/top_settings.h"
+#include "sim/tools/values/declared_traits.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {
@@ -642,6 +643,7 @@ JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides&
 
 void read_config(ConfigFile& config, const JsonValue& root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors) {
+  register_setting_traits(*config.registries);
   const JsonValue kept = without_expectations_and_answer(root, overrides);
   ConfigReader{config, root, overrides, errors}.read(kept);
   std::vector<Expectation> authored = config.expectations;

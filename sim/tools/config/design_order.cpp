@@ -5,6 +5,7 @@
 
 #include "sim/config/value_origin.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/values/declared_traits.h"
 
 namespace shardsim {
 
@@ -29,12 +30,15 @@ struct DesignParts {
         mechanisms.insert(kind_of(one));
       return;
     }
-    for (const char* section : {"/store/caches", "/orders/split"}) {
+    const SettingTraits& traits = traits_for_setting(setting);
+    std::vector<std::string_view> sections = traits.mechanism_sections;
+    sections.emplace_back("/store/caches");
+    for (const std::string_view section : sections) {
       if (!is_within(setting, section)) continue;
-      mechanisms.insert(section);
+      mechanisms.emplace(section);
       return;
     }
-    if (value.text == "global" || value.text == "async") {
+    if (std::ranges::count(traits.mechanism_values, value.text) > 0) {
       mechanisms.insert(setting);
     } else {
       others.insert(setting + "=" + compact_json_text(value));

@@ -23,7 +23,8 @@ struct NamedDesign {
 ///
 /// 1. A user's design without cache machines precedes the built-in ones with them.
 /// 2. A design directly follows the one that its `after` names.
-/// 3. A design precedes all that only add mitigations, caches, splits or global indexes to it.
+/// 3. A design precedes all that only add mitigations, caches or its system's mechanisms to it; see
+/// SettingTraits.
 std::vector<std::string> names_by_simplicity(const std::vector<NamedDesign>& designs);
 
 }  // namespace shardsim

@@ -125,7 +125,7 @@ void write_other_operations(JsonValue& config, std::string_view pointer, ValueOr
 
 void scale_rate_with_devices(JsonValue& config, const std::string& setting, const JsonValue& change,
                              const ConfigFile& source) {
-  if (setting != kIntervalSetting && setting != "/time_series/write_devices") return;
+  if (setting != kIntervalSetting && setting != kWriteDevicesSetting) return;
   const auto devices = origin_of_setting(config, kDevicesSetting);
   if (!devices) return;
   const JsonValue unscaled = config;

@@ -11,14 +11,24 @@
 #include "sim/products/products.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/values/declared_traits.h"
 
 namespace shardsim {
 
 namespace {
 
 constexpr std::array<std::string_view, 2> kWorkloadPresets{"/workload/preset", "/workload/profile"};
-/// The workload does not know that this file replaces its keys, and so cannot warn of them.
-constexpr std::string_view kCatalogSetting = "/video/catalog";
+
+/// The section of a data file that overrides stated values; empty if the config has none. The
+/// workload does not know of that file, and so cannot warn of them.
+std::string_view overriding_file_in(const JsonValue& config) {
+  const JsonValue* system = config.find("system");
+  if (system == nullptr) return {};
+  const SettingTraits& traits = traits_of_system(system->text);
+  return traits.data_file_overrides && value_at(config, traits.data_file) != nullptr
+             ? traits.data_file
+             : "";
+}
 
 bool yields_to_suppliers(const JsonValue& value) {
   return origin_of(value).source < ValueSource::supplied;
@@ -114,7 +124,7 @@ void settle_supplied_setting(JsonValue& config, const std::string& form,
     settle_supplied_setting(config, form + "/" + escape_pointer_segment(name), supplied,
                             overridden);
   }
-  if (supplied.by == kCatalogSetting) {
+  if (supplied.by == overriding_file_in(config)) {
     overridden.push_back({form, value, supplied.by, supplier, "", true});
   } else if (std::ranges::count(kWorkloadPresets, supplied.by) > 0 &&
              origin_of(supplier) > origin_of(value)) {
@@ -133,7 +143,7 @@ bool names_workload_preset(const JsonValue& config) {
 void yield_to_supplied_settings(JsonValue& config, const ConfigFile& source,
                                 OverriddenValues& overridden) {
   if (!has_assumed_part(config) && !names_workload_preset(config) &&
-      value_at(config, kCatalogSetting) == nullptr)
+      overriding_file_in(config).empty())
     return;
   for (const SuppliedSetting& supplied : settings_supplied_in(config, source)) {
     const std::vector<std::string> shorthands = shorthands_for(supplied.setting);

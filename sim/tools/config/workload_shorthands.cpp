@@ -255,7 +255,7 @@ class WorkloadExpander {
   /// The write requests per second of this many devices.
   double write_rate_of(double devices) const {
     return devices / seconds(*parse_duration(point_.resolved(kIntervalSetting)).value) /
-           number("/time_series/write_devices");
+           number(kWriteDevicesSetting);
   }
 
   static double total_of(const RateByOperation& rates) {

@@ -18,6 +18,7 @@ inline constexpr const char* kDevicesSetting = "/time_series/devices";
 inline constexpr std::array kRetentionSettings{"/time_series/retention", "/analytics/retention",
                                                "/feed/retention", "/orders/retention"};
 inline constexpr const char* kIntervalSetting = "/time_series/interval";
+inline constexpr const char* kWriteDevicesSetting = "/time_series/write_devices";
 inline constexpr const char* kChattySetting = "/time_series/chatty";
 inline constexpr const char* kCelebritySetting = "/feed/followers/celebrity";
 inline constexpr const char* kOperationRatesSetting = "/workload/rates";

@@ -98,7 +98,7 @@ std::span<const GlossaryEntry> glossary() {
         "/metrics/table/calls/two_phase_commit_fraction"}},
       {{"Kafka"},
        "Modeled by the partitioned log and the consumers of the system `analytics`.",
-       {"/analytics/partition_by", "/metrics/analytics/consumers/lag_us/p99"}},
+       {"/cluster/node/database", "/metrics/analytics/consumers/lag_us/p99"}},
 
       // Labels and column titles, including those that only --format csv still has.
       {{"column", "role"},

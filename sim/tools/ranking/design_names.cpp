@@ -13,6 +13,7 @@
 #include "sim/config/json_value.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/values/declared_traits.h"
 
 namespace shardsim {
 
@@ -21,28 +22,13 @@ namespace {
 constexpr std::string_view kGroupNameSeparator = ": ";
 constexpr std::string_view kReadFromPointer = "/store/replication/read_from";
 
-/// The field's term for a value of a setting, where the config's word would mislead.
-struct ValueTerm {
-  std::string_view setting;
-  std::string_view value;
-  std::string_view term;
-};
 constexpr auto kValueTerms = std::to_array<ValueTerm>({
     {"/store/mitigations", "none", "no mitigation"},
     {"/store/mitigations", "key copies", "hot-key replicas"},
     {kReadFromPointer, "all", "read all replicas"},
-    {"/feed/fan_out", "write", "fan-out on write"},
-    {"/feed/fan_out", "read", "fan-out on read"},
-    {"/feed/fan_out", "hybrid", "hybrid fan-out"},
-    {"/feed/fan_out", "rates", "fan-out by rates"},
-    {"/feed/cache", "0s", "no cache"},
-    {"/video/top_refresh", "0s", "no top-list cache"},
-    {"/video/view_batch", "0s", "no batching"},
-    {"/analytics/partition_by", "w_choices", "W-Choices"},
     {"/store/rebalance/by", "membership", "balance shard count"},
     {"/store/rebalance/by", "load", "balance load"},
     {"/store/replication/replica_sets", "any", "any replica set"},
-    {"/orders/order_ids", "with_shard", "shard in the order ID"},
 });
 
 /// Settings whose values are shardsim's words, which read better with spaces than with underscores.
@@ -72,9 +58,12 @@ bool starts_with_letter(std::string_view text) {
 }
 
 std::string term_for_value(std::string_view setting, const std::string& value) {
-  const auto* const found = std::ranges::find_if(
-      kValueTerms, [&](const ValueTerm& t) { return t.setting == setting && t.value == value; });
-  if (found != kValueTerms.end()) return std::string{found->term};
+  for (const std::span<const ValueTerm> terms :
+       {std::span<const ValueTerm>{kValueTerms}, std::span{traits_for_setting(setting).terms}}) {
+    for (const ValueTerm& t : terms) {
+      if (t.setting == setting && t.value == value) return std::string{t.term};
+    }
+  }
   const auto is_it = [&](std::string_view suffix) { return setting.ends_with(suffix); };
   return std::ranges::any_of(kSettingsWithOwnWords, is_it) ? with_spaces_for_underscores(value)
                                                            : value;

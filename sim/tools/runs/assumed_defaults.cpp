@@ -19,6 +19,7 @@
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/values/declared_traits.h"
 
 namespace shardsim {
 
@@ -73,10 +74,20 @@ std::string describe_default_service_times(const SetupSettings& setup,
                                                             : " (" + join_with_commas(parts) + ")";
 }
 
+const SettingTraits& traits_of_setup(const SetupSettings& setup) {
+  return traits_of_system(setup.scenario().system().name);
+}
+
+bool is_any_swept(const SetupSettings& setup, const std::vector<std::string_view>& settings) {
+  return std::ranges::any_of(settings,
+                             [&](std::string_view setting) { return setup.is_swept(setting); });
+}
+
 std::string describe_deciding_costs(const SetupSettings& setup) {
   const auto* size = setup.find_setting("/workload/value_size");
   if (size == nullptr || setup.is_swept("/workload/value_size") ||
-      setup.is_swept("/cluster/node/service") || setup.is_swept("/feed/page"))
+      setup.is_swept("/cluster/node/service") ||
+      is_any_swept(setup, traits_of_setup(setup).inputs_of_costs))
     return {};
   const auto sizes = parse_sizes(parse_json(size->value, setup.config().file)).value;
   if (!sizes) return {};
@@ -219,15 +230,15 @@ std::string describe_assumed_defaults(const SetupSettings& setup) {
     add_size("/workload/keys/count");
     add_value("/workload/value_size", "{} values");
   }
-  add_value("/" + setup.setting_as_text("/system") + "/compression", "{}x compression");
-  if (setup.setting_as_text("/workload/history/size") == "0B" &&
-      value_at(setup.config().points[0].config, "/orders/retention") == nullptr)
-    add_value("/orders/past_orders", "{} stored orders per customer");
-  if (is_listed(setup.setting_as_text("/system"), "orders time_series") &&
+  const bool is_size_stated = setup.setting_as_text("/workload/history/size") != "0B";
+  for (const AssumedSetting& assumed :
+       setup.scenario().system_part<StatedAssumptions>().settings_of_stored_size(is_size_stated))
+    add_value(assumed.pointer, assumed.wording);
+  if (traits_of_setup(setup).has_lists_per_key &&
       setup.setting_as_text("/workload/history/follows_skew") == "false")
     parts.emplace_back("skew affects only the load, not the stored data");
   if (!has_trace && !setup.is_swept("/workload/keys/count") &&
-      !setup.is_swept("/" + setup.setting_as_text("/system") + "/followers")) {
+      !is_any_swept(setup, traits_of_setup(setup).inputs_of_assumptions)) {
     std::ranges::move(
         setup.scenario().system_part<StatedAssumptions>().derived_assumptions(
             std::strtoull(setup.setting_as_text("/workload/keys/count").c_str(), nullptr, 10)),

@@ -10,7 +10,9 @@
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/values/declared_traits.h"
 #include "sim/tools/values/metric_values.h"
 #include "sim/tools/values/selection.h"
 
@@ -132,6 +134,7 @@ Json rate_step_markers(const Json& config) {
   constexpr std::size_t kMaxSteps = 24;
   const Json steps = config.value("/workload/arrivals/rate"_json_pointer, Json{});
   Json markers = Json::array();
+  if (config.value(Json::json_pointer{kAtPeakSetting}, Json{}) == true) return markers;
   for (std::size_t i = 1; steps.is_array() && i < steps.size(); ++i) {
     const double at_s = json_duration_s(steps[i].at(0));
     if (steps[i].at(1) == steps[i - 1].at(1) || at_s >= json_duration_member_s(config, "duration"))
@@ -143,16 +146,28 @@ Json rate_step_markers(const Json& config) {
   return markers.size() <= kMaxSteps ? markers : Json::array();
 }
 
+/// Each timed section of its system that a stored config has, with the name of its marker.
+std::vector<std::pair<Json, std::string_view>> timed_sections_in(const Json& config) {
+  std::vector<std::pair<Json, std::string_view>> found;
+  for (const auto& [setting, marker] :
+       traits_of_system(config.value("system", "")).timed_sections) {
+    const Json section = config.value(Json::json_pointer{std::string{setting}}, Json{});
+    if (!section.empty()) found.emplace_back(section, marker);
+  }
+  return found;
+}
+
 }  // namespace
 
 bool changes_during_run(const Json& config) {
   const auto setting = [&](const char* pointer) {
     return config.value(Json::json_pointer{pointer}, Json{});
   };
-  for (const char* pointer : {"/events", "/faults", "/cluster/autoscaling", "/workload/trace",
-                              "/workload/keys/flash", "/video/rising", "/feed/watch"}) {
+  for (const char* pointer :
+       {"/events", "/faults", "/cluster/autoscaling", "/workload/trace", "/workload/keys/flash"}) {
     if (!setting(pointer).empty()) return true;
   }
+  if (!timed_sections_in(config).empty()) return true;
   const Json rate = setting("/workload/arrivals/rate");
   const bool is_file = rate.is_string() && !parse_rate(JsonValue::of_string(rate)).value;
   const Json process = setting("/workload/arrivals/process");
@@ -186,11 +201,12 @@ Json config_event_markers(const Json& config) {
                       {"for_s", json_duration_member_s(flash, "for")},
                       {"text", fmt::format("hot key: {:.3g}%", 100 * flash.value("share", 0.0))}});
   }
-  if (const Json rising = config.value("/video/rising"_json_pointer, Json{}); !rising.empty()) {
+  for (const auto& [section, marker] : timed_sections_in(config)) {
+    if (marker.empty()) continue;
     events.push_back(
-        {{"at_s", json_duration_member_s(rising, "at")},
+        {{"at_s", json_duration_member_s(section, "at")},
          {"for_s", 0.0},
-         {"text", fmt::format("rising creator: {:.3g}%", 100 * rising.value("share", 0.0))}});
+         {"text", fmt::format("{}: {:.3g}%", marker, 100 * section.value("share", 0.0))}});
   }
   for (const Json& step : rate_step_markers(config)) events.push_back(step);
   return events;

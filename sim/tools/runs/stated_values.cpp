@@ -13,6 +13,8 @@
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/supplied_settings.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/values/declared_traits.h"
 
 namespace shardsim {
 
@@ -25,8 +27,7 @@ constexpr std::array kFurtherListedSettings{"data_size",
                                             "store.replication.write_quorum",
                                             "workload.preset",
                                             "workload.profile",
-                                            "video.catalog.file",
-                                            "feed.graph.file",
+
                                             "store.rebalance.receive_throttle",
                                             "cluster.failure_detection"};
 
@@ -144,6 +145,9 @@ StatedValues stated_values_of(const ConfigFile& config,
     list_values_named(std::string{entry.name}, settings, is_swept, values);
   for (const char* name : kFurtherListedSettings)
     list_values_named(name, settings, is_swept, values);
+  if (const std::string file{traits_of_system(config.first->system().name).data_file};
+      !file.empty())
+    list_values_named(dotted_name(file + "/file"), settings, is_swept, values);
   list_other_options(settings, is_swept, values);
   return values;
 }
