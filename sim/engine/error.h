@@ -25,11 +25,15 @@ struct Problem {
     file,      ///< a note that says how a file was read
     long_run,  ///< a note printed before a run that will take minutes or hours
   };
+  /// Marks the predictions that a run may refute, or that a search makes irrelevant.
+  enum class Prediction : std::uint8_t { none, lasting_overload, lack_of_space };
+
   Kind kind{Kind::error};
   std::string setting{};  ///< JSON pointer of the setting; empty if none is concerned
   std::string what{};     ///< description of the problem
   std::string instead{};  ///< suggested fix or valid range, such as "1 to 64"; may be empty
   std::string place{};    ///< source location: "file:line", or the command-line option
+  Prediction predicts{};
 
   /// Formats "problem; suggested fix".
   std::string problem_and_fix_text() const;

@@ -117,13 +117,13 @@ std::vector<MeasuredBound> stored_challenge_bounds(const nlohmann::ordered_json&
   return bounds;
 }
 
-/// A balancer's own moves are part of its design. Their stored causes name no node.
+/// A balancer's own moves are part of its design. No placement is forced to make them, so their
+/// lower bound is 0.
 bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double from_s, double to_s) {
   if (!metrics.contains("rebalance") || !metrics["rebalance"].contains("operations")) return false;
   for (auto operation : metrics["rebalance"]["operations"]) {
-    if (!operation.is_object() || !operation["cause"].is_string() ||
-        !operation["start_s"].is_number() ||
-        operation["cause"].get<std::string>().find("node") == std::string::npos)
+    if (!operation.is_object() || !operation["least_fraction"].is_number() ||
+        !operation["start_s"].is_number() || operation["least_fraction"] == 0)
       continue;
     const auto start_s = operation["start_s"].get<double>();
     const double end_s = operation["duration_s"].is_number()

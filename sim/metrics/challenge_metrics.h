@@ -78,6 +78,13 @@ struct ChallengeOutcome {
   bool is_streaming{};                  ///< a join, leave or rebuild moves data in the window
   double space_utilization{};
   std::string space{};  ///< LimitKind::space; empty if it is unlimited
+
+  /// Whether overload has ended the run at once. Such a run fails that check in spite of its
+  /// errors, which otherwise come first, or has not even reached its window.
+  bool is_overload_certain() const {
+    return verdict.failure == DesignCheck::overload &&
+           (errors > kHopelessErrorFactor * kUsualFailures || peak_resource.empty());
+  }
 };
 
 /// Reads a result's `metrics`; nullopt if the run had no challenge.

@@ -21,6 +21,8 @@ namespace shardsim {
 
 /// The error rate that is tolerated where no bound gives one.
 inline constexpr double kUsualFailures = 0.001;
+/// With this multiple of the allowed errors, no remaining part of a window can save a cell.
+inline constexpr double kHopelessErrorFactor = 10;
 /// A join or leave may move this many times more, or less, than the ideal share of the data.
 inline constexpr double kMaxMovedFactor = 2;
 

@@ -10,13 +10,6 @@
 
 namespace shardsim {
 
-namespace {
-
-constexpr const char* kQueuesAreFull = "over half of all queue slots are full";
-constexpr const char* kRequestsPileUp = "requests in flight pile up";
-
-}  // namespace
-
 std::string overload_of_all_queues(const Cluster& cluster) {
   // Fewer jobs are cheap to simulate, and one burst can fill a few short queues.
   constexpr std::uint64_t kMinJobs = 10'000;
@@ -28,7 +21,7 @@ std::string overload_of_all_queues(const Cluster& cluster) {
     slots += node.setup().queue;
     full += std::min(node.queue_length(), node.setup().queue);
   }
-  return full >= kMinJobs && 2 * full >= slots ? kQueuesAreFull : "";
+  return full >= kMinJobs && 2 * full >= slots ? "over half of all queue slots are full" : "";
 }
 
 std::string excess_of_request_memory(const Cluster& cluster) {
@@ -39,13 +32,8 @@ std::string excess_of_request_memory(const Cluster& cluster) {
   if (static_cast<double>(
           cluster[NodeId{0}].simulation().coroutine_frame_pool().reserved_bytes()) <= limit)
     return {};
-  return fmt::format("{} beyond the simulator's limit of {}", kRequestsPileUp,
+  return fmt::format("requests in flight pile up beyond the simulator's limit of {}",
                      readable_bytes(limit));
-}
-
-bool states_certain_overload(std::string_view reason) {
-  return reason.find(kQueuesAreFull) != std::string_view::npos ||
-         reason.find(kRequestsPileUp) != std::string_view::npos;
 }
 
 }  // namespace shardsim

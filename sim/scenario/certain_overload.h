@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 // The two states in which a cell ends at once, since simulating on would cost much and change no
 // verdict. Each function returns the reason, or an empty text.
@@ -16,8 +15,5 @@ std::string overload_of_all_queues(const Cluster& cluster);
 /// The requests in flight take more of the simulator's memory than a healthy run of this size
 /// needs.
 std::string excess_of_request_memory(const Cluster& cluster);
-
-/// Whether a verdict's reason names full queues or the memory limit.
-bool states_certain_overload(std::string_view reason);
 
 }  // namespace shardsim

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/cluster/attempt.h"
+#include "sim/metrics/design_checks.h"
 #include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
@@ -79,7 +80,8 @@ bool ChallengeRequests::is_hopeless(Time now, double allowed_error_rate) const {
   const Count known = sum_of_first(count);
   // Stopping later would save little, and understate errors that begin late in the window.
   return count >= kParts / 4 && count <= kParts / 2 &&
-         ratio(known.failed * count, known.started * kParts) > 10 * allowed_error_rate;
+         ratio(known.failed * count, known.started * kParts) >
+             kHopelessErrorFactor * allowed_error_rate;
 }
 
 }  // namespace shardsim

@@ -126,7 +126,7 @@ void ChallengeWatch::watch_for_certain_overload(const Cluster& cluster) {
   // A design may still recover while it adapts, and work off a burst that fails no request.
   const ChallengeRequests::Count count = requests_.in_window();
   if (!is_overload_certain() && growth_.can_judge() &&
-      ratio(count.failed, count.started) > 10 * hopeless_error_rate_)
+      ratio(count.failed, count.started) > kHopelessErrorFactor * hopeless_error_rate_)
     certain_overload_ = overload_of_all_queues(cluster);
 }
 

@@ -26,6 +26,12 @@ Problem load_warning(std::string setting, std::string message, std::string sugge
   return {Problem::Kind::warning, std::move(setting), std::move(message), std::move(suggestion)};
 }
 
+Problem lasting_overload_warning(std::string setting, std::string message, std::string suggestion) {
+  Problem warning = load_warning(std::move(setting), std::move(message), std::move(suggestion));
+  warning.predicts = Problem::Prediction::lasting_overload;
+  return warning;
+}
+
 struct LoadCheckInput {
   const Scenario& e;
   const Workload& workload;
@@ -69,7 +75,7 @@ void check_hot_key_contention(const LoadCheckInput& input, std::vector<Problem>&
   const double core_limit = input.pilot.cores.max_throughput();
   if (rate >= lock_limit) {
     const std::string advice = input.e.system_part<SchemaFacts>().table_lock_advice();
-    problems.push_back(load_warning(
+    problems.push_back(lasting_overload_warning(
         "/cluster/node/contention",
         fmt::format("the most contended {} would need {} utilization: its writes take turns, "
                     "which limits the cluster to {} requests/s with any number of cores",
@@ -80,7 +86,7 @@ void check_hot_key_contention(const LoadCheckInput& input, std::vector<Problem>&
   }
   // If the whole node is saturated, check_node_utilization() reports that.
   if (rate < core_limit || rate >= input.pilot.servers.max_throughput()) return;
-  problems.push_back(load_warning(
+  problems.push_back(lasting_overload_warning(
       "/cluster/node/contention",
       fmt::format(
           "the most loaded core would need {} utilization, although no node needs more than "
@@ -97,7 +103,7 @@ void check_router_load(const LoadCheckInput& input, std::vector<Problem>& proble
   const double limit = input.pilot.routers.max_throughput();
   const double utilization = input.mean_request_rate() / limit;
   if (!routers.count || utilization < 1) return;
-  problems.push_back(load_warning(
+  problems.push_back(lasting_overload_warning(
       "/cluster/routers/count",
       fmt::format("the routers would need {} CPU utilization: they limit the cluster to {} "
                   "requests/s with any number of nodes",
@@ -110,7 +116,7 @@ void check_cache_load(const LoadCheckInput& input, std::vector<Problem>& problem
   const double cpu_limit = input.pilot.caches.max_throughput();
   const double limit = std::min(cpu_limit, input.pilot.cache_interfaces.max_throughput());
   if (std::isinf(limit) || input.mean_request_rate() < limit) return;
-  problems.push_back(load_warning(
+  problems.push_back(lasting_overload_warning(
       "/store/caches",
       fmt::format("the caches would need {} {} utilization: they serve at most {} requests/s",
                   format_load_percent(input.mean_request_rate() / limit),
@@ -131,14 +137,14 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
   const std::string pace = input.workload.pace().first;
   const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
   if (busy(t.disks) >= 1) {
-    problems.push_back(load_warning(
+    problems.push_back(lasting_overload_warning(
         "/cluster/node/memory",
         fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
                     format_load_percent(busy(t.disks))),
         "add memory, or raise /cluster/nodes"));
   }
   if (busy(t.interfaces) >= 1) {
-    problems.push_back(load_warning(
+    problems.push_back(lasting_overload_warning(
         "/cluster/network/bandwidth",
         fmt::format("the most loaded network interface is saturated: it would need {} utilization",
                     format_load_percent(busy(t.interfaces))),
@@ -148,7 +154,7 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
   const bool by_shard = input.e.system_properties().nodes_per_shard > 1;
   const double peak = busy(t.servers);
   if (mean >= 1) {
-    problems.push_back(load_warning(
+    problems.push_back(lasting_overload_warning(
         pace,
         fmt::format("the cluster is overloaded: {} would need {} CPU utilization on "
                     "average, so queues grow until they are full",
@@ -161,12 +167,12 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
                                 ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
                                               100 * input.hottest_key_share())
                                 : std::string{};
-    problems.push_back(
-        load_warning(due_to_hot_key ? "/workload/keys" : pace,
-                     fmt::format("the most loaded node would need {} CPU utilization, "
-                                 "against a mean of {}{}: its queue grows until it is full",
-                                 format_load_percent(peak), format_load_percent(mean), why),
-                     "lower the request rate, or balance the load"));
+    problems.push_back(lasting_overload_warning(
+        due_to_hot_key ? "/workload/keys" : pace,
+        fmt::format("the most loaded node would need {} CPU utilization, "
+                    "against a mean of {}{}: its queue grows until it is full",
+                    format_load_percent(peak), format_load_percent(mean), why),
+        "lower the request rate, or balance the load"));
   } else if (!changes_membership(input.e) &&
              std::max({peak, busy(t.cores), busy(t.hottest_lock), busy(t.routers), busy(t.caches),
                        busy(t.cache_interfaces), busy(t.disks), busy(t.interfaces)}) < 0.01) {
@@ -342,11 +348,6 @@ std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& wor
   check_slow_nodes(input, rates, found);
   check_log_consumer_load(input, found);
   return found;
-}
-
-bool predicts_lasting_overload(const Problem& warning) {
-  return warning.what.find(" would need ") != std::string::npos &&
-         !warning.setting.starts_with("/events");
 }
 
 std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Workload& workload,

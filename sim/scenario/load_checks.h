@@ -19,9 +19,6 @@ namespace shardsim {
 std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& workload,
                                    const Pilot& pilot);
 
-/// Whether one of load_warnings() says that the mean rate saturates a resource.
-bool predicts_lasting_overload(const Problem& warning);
-
 /// A note if placement alone can't balance the load: with more than (replicas / key share) nodes,
 /// one replica of the hottest key already exceeds the mean load per node.
 std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Workload& workload,

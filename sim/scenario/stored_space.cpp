@@ -89,9 +89,10 @@ std::vector<Problem> space_warnings(const Scenario& scenario) {
   }
   for (const LimitUse& use : space_usage(scenario.cluster, report_at_start(scenario))) {
     for (const FailedCheck& failed : failed_checks({.limits = {use}})) {
-      warnings.push_back(
-          {Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space), failed.reason,
-           "`shardsim capacity --fewest-nodes` finds a cluster that holds the data"});
+      warnings.push_back({Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space),
+                          failed.reason,
+                          "`shardsim capacity --fewest-nodes` finds a cluster that holds the data",
+                          "", Problem::Prediction::lack_of_space});
     }
   }
   return warnings;

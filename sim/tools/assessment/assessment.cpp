@@ -6,7 +6,6 @@
 #include "sim/config/json_text.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
-#include "sim/scenario/load_checks.h"
 #include "sim/scenario/resources.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/assessment/refuted_warnings.h"
@@ -29,8 +28,8 @@ std::vector<ConfigWarning> warnings_for_search(const ConfigFile& config,
         config_warnings(config, estimates, PilotGoal::detect_saturation);
     std::erase_if(warnings, [&](const ConfigWarning& w) {
       const bool is_sized_away = std::ranges::count(searched, "/cluster/nodes") > 0 &&
-                                 w.instead.find("--fewest-nodes") != std::string::npos;
-      return is_sized_away || predicts_lasting_overload(w) ||
+                                 w.predicts == Problem::Prediction::lack_of_space;
+      return is_sized_away || w.predicts == Problem::Prediction::lasting_overload ||
              std::ranges::count(searched, w.setting) > 0;
     });
     return warnings;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/scenario/load_checks.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/measured_throughput.h"
@@ -12,7 +11,7 @@ namespace shardsim {
 std::vector<ConfigWarning> without_refuted_warnings(std::vector<ConfigWarning> warnings,
                                                     std::span<const RunRecord> runs) {
   std::erase_if(warnings, [&](const ConfigWarning& warning) {
-    if (!predicts_lasting_overload(warning)) return false;
+    if (warning.predicts != Problem::Prediction::lasting_overload) return false;
     const auto run = std::ranges::find(runs, warning.point, &RunRecord::point);
     if (run == runs.end() || !run->has_metrics()) return false;
     const MetricValues& metrics = run->metrics;

@@ -172,10 +172,10 @@ std::string SizingOutput::recommendation(const SustainedLoad& design) const {
 
 /// What helps where more nodes do not; empty if that is unknown.
 std::string SizingOutput::what_would_help(const SustainedLoad& design) const {
-  const std::string& limit = design.sized.limit;
+  const SizeLimit limit = design.sized.limit_kind;
   std::vector<std::string> ways;
-  if (limit == "CPU") ways.emplace_back("more cores per node");
-  if (limit == "disk space" || limit == "memory" || limit == "stored data")
+  if (limit == SizeLimit::cpu) ways.emplace_back("more cores per node");
+  if (limit == SizeLimit::space)
     ways.emplace_back("more space per node, or a design that splits its largest partition key");
   if (const ChallengeStrength strength = limiting_strength(design); strength.is_of_workload)
     ways.push_back("a lower " + strength.name);

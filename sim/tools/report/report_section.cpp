@@ -233,10 +233,10 @@ Json capacity_report_section(const Json& capacity) {
   }
   if (capacity.contains("assessment")) summary["assessment"] = capacity["assessment"];
   Json& lines = summary["ranking"]["summary"];
-  const bool has_reason = std::ranges::any_of(lines, [](const Json& line) {
-    const auto text = line.get<std::string>();
-    return text.starts_with("Limit:") || text.starts_with("Reason:");
-  });
+  // With challenges, the summary of a single design has its limit already.
+  const Json& designs = capacity.at("strategies");
+  const bool has_reason =
+      designs.size() == 1 && designs[0].value("limiting_challenge", Json{}).is_string();
   const std::string reason = capacity_reason_line(capacity, nodes);
   if (!has_reason && !reason.empty()) lines.push_back(reason);
   Json section = report_section(summary, {}, {});

@@ -6,6 +6,9 @@
 
 namespace shardsim {
 
+/// The kind of resource that lacks headroom; `other` also for a failure with capacity to spare.
+enum class SizeLimit : std::uint8_t { other, cpu, space, caches };
+
 /// The machines with which a design has headroom in every resource and challenge, in even zones.
 struct SizedCluster {
   std::uint32_t nodes{};         ///< 0 if no size has headroom
@@ -25,6 +28,7 @@ struct SizedCluster {
   bool is_recommended{};
   bool is_estimate{};     ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
   double peak_rate{NAN};  ///< in requests/s; NaN unless a varying rate was held at its peak
+  SizeLimit limit_kind{};
 };
 
 }  // namespace shardsim

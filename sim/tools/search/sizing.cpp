@@ -22,7 +22,9 @@ struct SizeTrial {
   bool has_headroom{};
   double utilization{};  ///< of what needs headroom
   std::string limit{};   ///< see SizedCluster
-  bool is_of_caches{};
+  SizeLimit kind{};
+
+  bool is_of_caches() const { return kind == SizeLimit::caches; }
 
   /// Whether utilization is capped at 100%, and so cannot predict the size needed. Disk space usage
   /// has no such cap.
@@ -33,6 +35,12 @@ struct SizeTrial {
   }
 };
 
+SizeLimit size_limit_of(const ScorecardCell& cell) {
+  if (cell.is_limited_by_caches()) return SizeLimit::caches;
+  if (cell.is_limited_by_space()) return SizeLimit::space;
+  return cell.is_limited_by_cpu() ? SizeLimit::cpu : SizeLimit::other;
+}
+
 SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
   SizeTrial trial{outcome};
   if (outcome.metrics == nullptr) return trial;
@@ -40,10 +48,17 @@ SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
     const BusiestPart busiest = throughput_bottleneck(*outcome.metrics);
     trial.utilization = std::max(busiest.busy, outcome.space_usage);
     trial.has_headroom = outcome.passes() && trial.utilization <= 1 - headroom;
-    trial.limit = trial.utilization <= 1 - headroom    ? outcome.failure
-                  : outcome.space_usage > busiest.busy ? "stored data"
-                  : busiest.name == "node"             ? "CPU"
-                                                       : std::string{busiest.name};
+    if (trial.utilization <= 1 - headroom) {
+      trial.limit = outcome.failure;
+    } else if (outcome.space_usage > busiest.busy) {
+      trial.limit = "stored data";
+      trial.kind = SizeLimit::space;
+    } else if ((*outcome.metrics)[kMaxUtilization] >= busiest.busy) {
+      trial.limit = "CPU";
+      trial.kind = SizeLimit::cpu;
+    } else {
+      trial.limit = busiest.name;
+    }
     return trial;
   }
   const RunRecord run{.status = RunStatus::ok, .metrics = *outcome.metrics};
@@ -52,7 +67,7 @@ SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
   const bool is_busy = cell.utilization > cell.max_utilization;
   return {outcome, cell.has_headroom(), cell.utilization,
           is_busy ? cell.resource_noun() : cell.brief_reason,
-          is_busy && cell.is_limited_by_caches()};
+          is_busy ? size_limit_of(cell) : SizeLimit::other};
 }
 
 class ClusterSizer {
@@ -76,7 +91,7 @@ class ClusterSizer {
     if (p_.failed) limit_ = judge_size_trial(*p_.failed, p_.headroom);
     const std::uint32_t smallest = round_up(p_.min_nodes);
     SizedCluster sized{.zones = zones_};
-    if (limit_.is_of_caches && p_.may_add_caches) {
+    if (limit_.is_of_caches() && p_.may_add_caches) {
       limit_ = {};
       sized.nodes =
           smallest_size(tests_, smallest,
@@ -86,6 +101,7 @@ class ClusterSizer {
       sized.nodes = smallest_size(tests_, round_up(p_.passing_nodes), round_up(p_.passing_nodes));
     }
     sized.limit = limit_.limit;
+    sized.limit_kind = limit_.kind;
     sized.challenge = limit_.outcome.challenge;
     if (sized.nodes > 0) count_machines(sized);
     if (!normal_tests_.empty() && (sized.nodes > 0 || sized.challenge != kNormalChallenge))
@@ -109,6 +125,7 @@ class ClusterSizer {
           test, before, i == 0 ? std::max(before, round_up(p_.cluster.nodes)) : before);
       if (is_normal(test)) sized.normal_nodes = sized.nodes;
       sized.limit = limit_.limit;
+      sized.limit_kind = limit_.kind;
       sized.challenge = limit_.outcome.challenge;
       if (sized.nodes == 0) {
         if (limit_.outcome.passes())
@@ -140,13 +157,13 @@ class ClusterSizer {
     constexpr int kMaxSteps = 4;
     const SizeTrial* last = &trial(test, nodes, caches_);
     for (int step = 0;
-         step < kMaxSteps && p_.may_add_caches && !last->has_headroom && last->is_of_caches;
+         step < kMaxSteps && p_.may_add_caches && !last->has_headroom && last->is_of_caches();
          ++step) {
       const double factor = last->outcome.passes() ? last->utilization / (1 - p_.headroom) : 2;
       const std::uint32_t caches =
           round_up_to_whole_shards(factor * (*last->outcome.metrics)[kCacheMachineCount], zones_);
       last = &trial(test, nodes, caches);
-      if (!last->is_of_caches && !last->outcome.invalid) caches_ = caches;
+      if (!last->is_of_caches() && !last->outcome.invalid) caches_ = caches;
     }
     return trial(test, nodes, caches_);
   }

@@ -85,6 +85,10 @@ struct ScorecardCell {
   ScorecardCell for_headroom() const;
   bool has_headroom() const;
   bool is_limited_by_caches() const { return resource == "caches" || resource == "cache_network"; }
+  bool is_limited_by_space() const {
+    return resource == "disk_space" || resource == "memory_space";
+  }
+  bool is_limited_by_cpu() const { return resource == "cpu"; }
   /// "CPU", "disk space"
   std::string resource_noun() const;
 };

@@ -7,7 +7,6 @@
 #include "sim/cluster/read_guarantees.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/challenge_metrics.h"
-#include "sim/scenario/certain_overload.h"
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/time_scales.h"
 
@@ -86,7 +85,7 @@ bool is_screening_conclusive(const Scenario& cell, const MetricValues& run,
   const ChallengeOutcome* outcome = run.challenge();
   if (outcome == nullptr) return false;
   if (!outcome->verdict.holds())
-    return states_certain_overload(outcome->verdict.reason) && !may_need_time_to_adapt(cell);
+    return outcome->is_overload_certain() && !may_need_time_to_adapt(cell);
   return is_far_from_bounds(*outcome) &&
          outcome->peak_utilization <=
              (outcome->is_streaming ? 1 : max_utilization) - kScreeningMargin;
