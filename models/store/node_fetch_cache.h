@@ -64,10 +64,6 @@ class NodeFetchCache {
     const LruCache::Entry* entry = cache_of(node).find_unexpired({.hash = hash}, now);
     return entry == nullptr ? nullptr : &entry->version;
   }
-  /// Whether the node still has the object, even if its TTL is over.
-  bool has_any_version(NodeId node, std::uint64_t hash) {
-    return cache_of(node).find_and_touch({.hash = hash}) != nullptr;
-  }
   /// Caches an object fetched at `fetched_at`, unless it is cached already.
   void insert_if_absent(NodeId node, std::uint64_t key_hash, Time fetched_at,
                         std::uint64_t newest_version) {

@@ -27,7 +27,8 @@ inline constexpr std::uint32_t kFirstCacheId = 3u << 29;
 constexpr bool is_cache(NodeId node) { return node.value >> 29 == 3; }
 /// False for a router, for a cache and for kNoNode.
 constexpr bool is_data_node(NodeId node) { return node.value < kFirstRouterId; }
-/// A small, unique index for each node and router; routers have the odd ones.
+/// A small, unique index for each node and router; routers have the odd ones. Only released
+/// programs use it.
 constexpr std::size_t index_among_nodes_and_routers(std::size_t id) {
   return id < kFirstRouterId ? 2 * id : 2 * (id - kFirstRouterId) + 1;
 }

@@ -16,6 +16,7 @@
 #include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/open_times.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/certain_overload.h"
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/stored_space.h"
@@ -182,7 +183,6 @@ void ChallengeWatch::raise_peak_utilization(const PerResource<double>& utilizati
 }
 
 void ChallengeWatch::watch_long_batches() {
-  constexpr double kNeverIdleResource = 0.99;
   next_batch_test_ = Duration::max();
   if (now_ > end_of_load_) return;
   const PerResource<double> recent = growth_.recent_max_utilizations(window_);
@@ -190,8 +190,7 @@ void ChallengeWatch::watch_long_batches() {
   // Scans yield between pages, so they pile up long before a queue shows it.
   const bool piles_up =
       requests_.open_batches() > std::exchange(open_batches_, requests_.open_batches()) + 1;
-  if (piles_up && std::ranges::max(recent.values) > kNeverIdleResource &&
-      run_.seen.overload.empty())
+  if (piles_up && std::ranges::max(recent.values) > kSaturated && run_.seen.overload.empty())
     run_.seen.overload = "batch requests pile up on a saturated node";
   if (has_open_batches()) next_batch_test_ = now_ + window_;
 }
@@ -204,7 +203,6 @@ bool ChallengeWatch::has_open_batches() const {
 void ChallengeWatch::decide_growth() {
   // A queue that rises by this share of the offered work needs no confirmation.
   constexpr double kClearGrowth = 0.05;
-  constexpr double kNearlySaturated = 0.95;
   is_growth_decided_ = true;
   if (!growth_.can_judge()) return;
   const PerResource<double> utilizations = growth_.max_utilizations();

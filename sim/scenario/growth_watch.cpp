@@ -8,6 +8,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/system.h"
+#include "sim/metrics/utilization_levels.h"
 
 namespace shardsim {
 
@@ -16,7 +17,6 @@ namespace {
 /// A node that sheds load nears full utilization slowly, so its threshold is higher than that of a
 /// resource whose queue is not observed.
 constexpr double kNeverIdleNode = 0.999;
-constexpr double kNeverIdle = 0.99;
 
 double max_of(const std::vector<double>& values) {
   return values.empty() ? 0 : std::ranges::max(values);
@@ -150,7 +150,7 @@ std::string GrowthWatch::what_saturates(const std::string& server, double min_sh
     const bool streams = r.kind == ResourceKind::disk || r.kind == ResourceKind::outbound ||
                          r.kind == ResourceKind::inbound;
     if (has_queue || (streams && is_migrating_)) continue;
-    const double limit = r.kind == ResourceKind::consumer ? 1 + min_share : kNeverIdle;
+    const double limit = r.kind == ResourceKind::consumer ? 1 + min_share : kSaturated;
     if (utilizations[r.kind] > limit) return r.phrase() + " is saturated";
   }
   std::string saturated = "the most loaded " + server + " is saturated";

@@ -5,6 +5,8 @@
 #include <limits>
 #include <numeric>
 
+#include "sim/metrics/utilization_levels.h"
+
 namespace shardsim {
 
 namespace {
@@ -68,7 +70,7 @@ void OverloadPredictor::reset() {
 void OverloadPredictor::predict_next_overload(Time now, double events_per_request,
                                               double events_left) {
   const double capacity = work_.max_throughput();
-  next_ = curve_.next_period_above_rate(kSaturated * capacity, now);
+  next_ = curve_.next_period_above_rate(kUnstableUtilization * capacity, now);
   is_peak_ = false;
   // Peaks are not predicted with autoscaling, which may have added nodes by then.
   if (autoscaling_) return;
@@ -99,7 +101,7 @@ double OverloadPredictor::expected_requests_between(Time from, Time to) const {
 Duration OverloadPredictor::queue_warmup_duration_at(Time t) const {
   // Queues reach steady state after about 1 / (1 - sqrt(load))^2 service times (the relaxation time
   // of an M/M/1 queue; Cohen, The single server queue, 1982, II.2.1).
-  const double load = std::min(kSaturated, curve_.rate_at(t) / work_.max_throughput());
+  const double load = std::min(kUnstableUtilization, curve_.rate_at(t) / work_.max_throughput());
   const double services = 4 / ((1 - std::sqrt(load)) * (1 - std::sqrt(load)));
   const double lead = services * static_cast<double>(plan_.service.count());
   return std::max(plan_.lead,

@@ -6,6 +6,7 @@
 #include "sim/cluster/workload.h"
 #include "sim/engine/alias.h"
 #include "sim/engine/units.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/sample_plan.h"
 
@@ -49,9 +50,6 @@ class NodeWork {
 /// measured in the samples so far.
 class OverloadPredictor {
  public:
-  /// Above this utilization a node cannot absorb random fluctuations, so its queue grows.
-  static constexpr double kSaturated = 0.98;
-
   OverloadPredictor(const SamplePlan& plan, const Workload& workload, Duration run,
                     bool autoscaling)
       : plan_(plan), workload_(workload), autoscaling_(autoscaling), curve_(workload, run) {}
@@ -88,7 +86,7 @@ class OverloadPredictor {
   /// for queues to reach steady state.
   Duration queue_warmup_duration_at(Time t) const;
 
-  static constexpr auto kFull SHARDSIM_ALIAS_OF(kSaturated);
+  static constexpr auto kFull SHARDSIM_ALIAS_OF(kUnstableUtilization);
   SHARDSIM_ALIAS(void begin_anew(), reset())
   SHARDSIM_ALIAS(double learn(const NodeWork::Busy& busy, double requests),
                  add_sample(busy, requests))

@@ -16,6 +16,7 @@
 #include "sim/config/readable.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/utilization_levels.h"
 
 namespace shardsim {
 
@@ -231,7 +232,7 @@ bool Sampler::is_overload_ongoing() const {
     return predictor_.is_overload_ongoing(
         max_utilization_since(sample_.span.from, sample_.busy_at_begin));
   }
-  return max_utilization_since(reference_.from, busy_at_reference_) > OverloadPredictor::kSaturated;
+  return max_utilization_since(reference_.from, busy_at_reference_) > kUnstableUtilization;
 }
 
 double Sampler::max_utilization_since(Time from, const NodeWork::Busy& busy_ns_at_start) const {
@@ -317,8 +318,7 @@ void Sampler::check_overload_fits_budget() const {
   const Duration passed = parts_.simulation.now() - sample_.span.from;
   if (parts_.cluster.config().autoscaling.on || passed < kOverloadConfirmationTime) return;
   if (!predictor_.next_overload() ||
-      max_utilization_since(sample_.span.from, sample_.busy_at_begin) <
-          OverloadPredictor::kSaturated) {
+      max_utilization_since(sample_.span.from, sample_.busy_at_begin) < kUnstableUtilization) {
     return;
   }
   Overload known = *predictor_.next_overload();

@@ -12,6 +12,7 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/time_scales.h"
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/config/expanding_point.h"
@@ -37,13 +38,12 @@ bool may_move_or_lose_data(const Scenario& scenario) {
 /// Whether a run fails by refused calls or the data that it moves or loses, and overload is not the
 /// cause.
 bool fails_at_any_load(const MetricValues& run) {
-  constexpr double kOverloadedPeak = 0.9;
   if (run["/metrics/challenge/moved_over_all"] >
       kMaxMovedFactor * run["/metrics/challenge/ideal_over_all"])
     return true;
   const DesignCheck failure = run.challenge()->verdict.failure;
   return failure == DesignCheck::data_moved || failure == DesignCheck::refused ||
-         (failure == DesignCheck::data_loss && run[kChallengePeak] < kOverloadedPeak);
+         (failure == DesignCheck::data_loss && run[kChallengePeak] < kLimitingUtilization);
 }
 
 /// The highest ratio of the duration of a join, leave or rebuild to its SLO; 0 without such an SLO.
@@ -222,8 +222,8 @@ bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
   const auto has_stopped_falling = [&](double (*usage_in)(const LoadOutcome&)) {
     return std::ranges::any_of(outcomes_, [&](const auto& entry) {
       const LoadOutcome& smaller = entry.second;
-      return smaller.challenge == failed.challenge && failed.load > 1.5 * smaller.load &&
-             !smaller.invalid && usage_in(failed) >= 0.9 * usage_in(smaller);
+      return smaller.challenge == failed.challenge && is_much_larger(failed, smaller) &&
+             !smaller.invalid && usage_in(failed) >= kRelievedShare * usage_in(smaller);
     });
   };
   if (failed.load >= 2 * first_load_ && scatter_demand_in(failed) > 1 &&

@@ -11,6 +11,7 @@
 
 #include "sim/cluster/schema_facts.h"
 #include "sim/config/readable.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/diagnosis/cache_findings.h"
@@ -78,7 +79,6 @@ class BottleneckDiagnoser {
 
  private:
   using Of = RecordedWait::Of;
-  static constexpr double kNearlySaturated = 0.9;
   /// Utilization at which a log consumer counts as saturated. The measured value stays just below
   /// 1, however far the consumer falls behind.
   static constexpr double kConsumerSaturated = 0.95;
@@ -113,7 +113,7 @@ class BottleneckDiagnoser {
     return m_["/metrics/hotspot/" + node_partition_or_key + "/hottest/0/share"];
   }
   bool is_disk_saturated() const {
-    return m_["/metrics/storage/disk_utilisation"] > kNearlySaturated;
+    return m_["/metrics/storage/disk_utilisation"] > kLimitingUtilization;
   }
 
   Finding find_main_bottleneck() const {
@@ -262,7 +262,7 @@ class BottleneckDiagnoser {
   /// Diagnoses a load above a quota that the run does not enforce yet, unless requests fail or
   /// hardware is nearly saturated.
   std::optional<Finding> diagnose_exceeded_quota() const {
-    if (has_high_error_rate() || busiest_part(m_).busy > kNearlySaturated) return {};
+    if (has_high_error_rate() || busiest_part(m_).busy > kLimitingUtilization) return {};
     const double capacity = m_.value_or(kCapacityUtilization, 0);
     const double key_rate = m_.value_or(kKeyRateUtilization, 0);
     if (std::max(capacity, key_rate) <= 1) return {};
@@ -389,7 +389,7 @@ class BottleneckDiagnoser {
                           "contact fewer shards per request.",
                           format_percent(max_cpu_))};
     }
-    if (std::fmax(max_cpu_, m_[kPeakUtilization]) > kNearlySaturated) {
+    if (std::fmax(max_cpu_, m_[kPeakUtilization]) > kLimitingUtilization) {
       if (const std::optional<Diagnosis> caches = diagnose_empty_caches(m_))
         return finding_of(*caches);
     }
@@ -448,7 +448,7 @@ class BottleneckDiagnoser {
   /// Diagnoses a run in which requests hardly waited, or a stored result without `waits`.
   Finding diagnose_largest_tail_latency_component() const {
     const std::string& part = largest_.name;
-    if (part == "queue" || (has_high_error_rate() && max_cpu_ > kNearlySaturated)) {
+    if (part == "queue" || (has_high_error_rate() && max_cpu_ > kLimitingUtilization)) {
       return diagnose_wait(
           {.cause = is_disk_saturated() ? WaitCause::disk : WaitCause::cpu,
            .at_router = routers_ > max_cpu_,

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <vector>
 
+#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/values/metric_values.h"
@@ -65,10 +66,9 @@ std::string describe_cache_use(const MetricValues& run) {
 }
 
 std::optional<Diagnosis> diagnose_saturated_caches(const MetricValues& run) {
-  constexpr double kNearlySaturated = 0.9;
   const double cpu = run.value_or(kMaxCacheUtilization, 0);
   const double network = run.value_or(kCacheInterfaceUtilization, 0);
-  if (std::max(cpu, network) <= std::max(kNearlySaturated, run[kMaxUtilization])) return {};
+  if (std::max(cpu, network) <= std::max(kLimitingUtilization, run[kMaxUtilization])) return {};
   return cpu >= network ? diagnose_cache_cpu(run) : diagnose_cache_interface(run);
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/engine/error.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/fit/calibration_steps.h"
 #include "sim/tools/fit/fit_costs.h"
 
@@ -13,7 +14,6 @@ namespace shardsim {
 namespace {
 
 constexpr double kMaxSteadyLoad = 0.7;  ///< above it, latencies vary too much between runs
-constexpr double kOverloaded = 0.98;    ///< from here on, queues grow without bound
 
 bool has_latency_quantiles(const MeasuredSpan& span) {
   return !std::isnan(span.latency.p50) && !std::isnan(span.latency.p99);
@@ -240,7 +240,7 @@ HoldoutCheck validate_on_holdout(Spans spans, CalibratedCosts costs, std::uint32
       simulate_node_latency(costs, cores, target.rate, registries, reads ? "ops/get" : "requests");
   run.latency = add_pause_delays(run.latency, target.rate * target.mean_us * 1e-6 / cores, pauses);
   const auto latency = [&](double us) {
-    return !known ? kNotMeasured : run.busy + pauses.share >= kOverloaded ? INFINITY : us;
+    return !known ? kNotMeasured : run.busy + pauses.share >= kUnstableUtilization ? INFINITY : us;
   };
   return {
       .operation = reads ? "reads" : spans[0].operation,

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/metrics/utilization_levels.h"
+
 namespace shardsim {
 
 namespace {
@@ -145,7 +147,6 @@ class ChallengeSteps {
 
   /// Aims just below the predicted saturation, unless the test's runs have refuted that prediction.
   double next_pressure(std::size_t test) const {
-    constexpr double kNearSaturation = 0.95;
     constexpr int kPredictedPasses = 3;
     constexpr int kPredictedFailures = 2;
     const Test& own = tests_[test];
@@ -157,7 +158,7 @@ class ChallengeSteps {
       if (excess_passes > 0)
         aim = std::max(aim, low * std::min(std::pow(width_, std::exp2(excess_passes)), 2.0));
     } else if (excess_passes > 0 || own.failures > kPredictedFailures || aim > high * width_ ||
-               search_.failed->utilization < kNearSaturation) {
+               search_.failed->utilization < kNearlySaturated) {
       aim = std::max(std::sqrt(low * high), high / std::exp2(own.failures / 2.0));
     }
     aim = snap(aim, false);

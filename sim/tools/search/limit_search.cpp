@@ -9,6 +9,7 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/metrics/limit_usage.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/search/challenge_steps.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/stats/slo.h"
@@ -280,10 +281,14 @@ bool are_more_nodes_useless(const LoadOutcome& latest, const std::optional<LoadO
   if (latest.space_usage > 1) return smaller && does_data_stay_on_one_node(latest, *smaller);
   const double utilization = (*latest.metrics)[kMaxUtilization];
   // No size relieves routers or a quota, unless retries due to saturated nodes load them.
-  if (latest.cluster_wide && utilization < 0.9) return true;
-  // Nodes are not saturated, and adding more barely helps.
-  return smaller && utilization < 0.5 && latest.load > 1.5 * smaller->load &&
-         std::log(std::max(latest.slo_ratio, 1.0)) >= 0.95 * std::log(smaller->slo_ratio);
+  if (latest.cluster_wide && utilization < kLimitingUtilization) return true;
+  // Below this utilization, queues add less than one service time to a latency.
+  constexpr double kShortQueues = 0.5;
+  // If this much of the gap to the SLO remains, closing it takes 20 such steps: 3,000 times the
+  // nodes.
+  constexpr double kRemainingGap = 0.95;
+  return smaller && utilization < kShortQueues && is_much_larger(latest, *smaller) &&
+         std::log(std::max(latest.slo_ratio, 1.0)) >= kRemainingGap * std::log(smaller->slo_ratio);
 }
 
 void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {

@@ -34,10 +34,21 @@ struct LoadOutcome {
   bool passes() const { return failure.empty(); }
 };
 
+/// Whether two cluster sizes differ enough to show if more nodes help. A load that spreads then
+/// falls by a third, which is well above the luck of a placement.
+inline bool is_much_larger(const LoadOutcome& larger, const LoadOutcome& smaller) {
+  constexpr double kMinRatio = 1.5;
+  return larger.load > kMinRatio * smaller.load;
+}
+
+/// More nodes have helped if a usage falls below this share of its earlier value. Another placement
+/// alone can change it by less.
+inline constexpr double kRelievedShare = 0.9;
+
 /// Whether many more nodes have hardly relieved the fullest one, as when a single key outgrows it.
 inline bool does_data_stay_on_one_node(const LoadOutcome& larger, const LoadOutcome& smaller) {
-  return larger.load > 1.5 * smaller.load && larger.space_usage > 0.9 * smaller.space_usage &&
-         smaller.space_usage > 1;
+  return is_much_larger(larger, smaller) &&
+         larger.space_usage > kRelievedShare * smaller.space_usage && smaller.space_usage > 1;
 }
 
 /// Decides by a run whether a design sustains a rate under one seed: it meets the SLO, or else the

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/products/products.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/search/cluster_size.h"
@@ -29,7 +30,6 @@ struct SizeTrial {
   /// Whether utilization is capped at 100%, and so cannot predict the size needed. Disk space usage
   /// has no such cap.
   bool hides_demand() const {
-    constexpr double kSaturated = 0.99;
     return !has_headroom && outcome.utilization >= kSaturated &&
            outcome.space_usage < outcome.utilization;
   }
@@ -196,7 +196,7 @@ class ClusterSizer {
         return passed;
       if (is_estimate_ && is_predicted_minimum(last)) return passed;
       const bool is_busy = last.utilization > 1 - p_.headroom;
-      const bool has_improved = is_busy && last.utilization < 0.9 * earlier_utilization;
+      const bool has_improved = is_busy && last.utilization < kRelievedShare * earlier_utilization;
       // An estimate has no minimum to start from, so it gives up where the search for that would.
       const bool gives_up = is_estimate_ && !last.outcome.passes()
                                 ? last.outcome.is_hopeless

@@ -7,6 +7,7 @@
 
 #include "sim/engine/check.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/resources.h"
 
 namespace shardsim {
@@ -61,9 +62,8 @@ BusiestPart most_utilized_resource(const MetricValues& run,
 /// Names a nearly saturated resource that automatic salts do not watch, and so cannot relieve, such
 /// as a row lock. Empty if there is none.
 std::string_view limit_hidden_from_automatic_salts(const MetricValues& run) {
-  constexpr double kLimiting = 0.9;
   const auto limits = [&](const char* utilization) {
-    return run.find(utilization).value_or(0) >= kLimiting;
+    return run.find(utilization).value_or(0) >= kLimitingUtilization;
   };
   if (limits(kMaxUtilization)) return {};
   if (limits(kMaxLockUtilization)) return "a row lock";

@@ -15,6 +15,7 @@
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/run_metrics.h"
+#include "sim/metrics/utilization_levels.h"
 
 namespace shardsim {
 
@@ -110,8 +111,5 @@ BusiestPart cluster_wide_bottleneck(const MetricValues& run);
 /// What limits max throughput: busiest_part() or a quota. Unlike hardware, a quota can be exceeded
 /// without any sign in a run's latency, or be reached on purpose to throttle some requests.
 BusiestPart throughput_bottleneck(const MetricValues& run);
-/// Above this utilization a resource is saturated: its queue grows without bound, which a short run
-/// may not show.
-inline constexpr double kSaturated = 0.99;
 
 }  // namespace shardsim

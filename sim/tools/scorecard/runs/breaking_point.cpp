@@ -10,6 +10,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/cell_config.h"
 
@@ -44,7 +45,6 @@ class BreakingPointSearch {
   /// Utilization is about linear in the strength, which aims each run.
   HighestStrength highest_strength(std::size_t challenge) const {
     constexpr int kMaxRuns = 4;
-    constexpr double kSaturated = 0.98;
     const ScorecardCell& given = design_.cells[challenge];
     const double normal = outcome_of(design_.cells[0]).utilization;
     ChallengeStrength strength = given.strength;
@@ -62,7 +62,7 @@ class BreakingPointSearch {
       double aim = strength.value * (given.max_utilization - normal) /
                    std::max(last.utilization - normal, 1e-3);
       const bool is_proportional = last.has_headroom || (last.utilization > given.max_utilization &&
-                                                         last.utilization < kSaturated);
+                                                         last.utilization < kUnstableUtilization);
       if (!is_proportional)
         aim = found.value > 0 ? untried[untried.size() / 2] : strength.value / 3;
       if (!found.is_lower_bound && aim > untried.back() && last.has_headroom)

@@ -7,6 +7,7 @@
 #include "sim/cluster/read_guarantees.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/time_scales.h"
 
@@ -97,8 +98,7 @@ bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run,
   if (outcome == nullptr) return false;
   if (outcome->space_utilization > max_utilization) return true;
   // A short run cannot tell a move that takes all spare capacity from an overload.
-  constexpr double kMaxWhileStreaming = 0.95;
-  if (outcome->peak_utilization <= (outcome->is_streaming ? kMaxWhileStreaming : max_utilization))
+  if (outcome->peak_utilization <= (outcome->is_streaming ? kNearlySaturated : max_utilization))
     return outcome->verdict.holds() && is_far_from_bounds(*outcome);
   return !outcome->is_streaming && !may_need_time_to_adapt(cell);
 }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/resources.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
@@ -296,12 +297,10 @@ std::string ScorecardText::reason_line() const {
   ScorecardCell cell = design.cells[design.limiting];
   if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);
   // Errors and latency are symptoms of a saturated resource.
-  constexpr double kNeverIdleUtilization = 0.99;
   const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
   cell.reason = cell.reason.substr(0, cell.reason.find(", and "));
   for (const ResourceDescription& r : kResourceKinds) {
-    if (failure == DesignCheck::errors && r.name == cell.resource &&
-        cell.utilization >= kNeverIdleUtilization)
+    if (failure == DesignCheck::errors && r.name == cell.resource && cell.utilization >= kSaturated)
       cell.reason = r.phrase() + " is saturated";
   }
   return fmt::format("{}fails in {}, where {}", subject, challenge_list({design.limiting}),
