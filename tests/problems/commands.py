@@ -38,6 +38,7 @@ class CommandTest(unittest.TestCase):
         done = subprocess.run([BINARY, command, config, *options, *sets], cwd=self.folder, capture_output=True,
                               text=True, check=False)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        self.notes = done.stderr
         return done.stderr if status == 2 else done.stdout
 
     def words(self, *arguments, **settings):

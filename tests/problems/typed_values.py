@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""Goal: a typed value means what its user expects, or gets a warning, and changes nothing else.
+
+Method: compare the resolved configs in the results of very short cells. No test here can fail by chance.
+"""
+import json
+import random
+
+from commands import HOT_KEY, SHORT, CommandTest, main
+
+DESIGNS = {"kv_store": "ring", "time_series": "device", "feed": "hybrid", "video": "global indexes",
+           "analytics": "by client", "orders": "by customer"}
+PRODUCTS = "generic cassandra citus cockroachdb dynamodb mongodb scylladb vitess".split()
+# By their released rules, stating the first setting changes the default of the others, so they are restated together.
+DEPENDENTS = {"/cluster/node/service/put": ["/cluster/node/service/append"],
+              "/feed/followers/exponent": ["/feed/followers/mean"],
+              "/store/placement/partitions": ["/store/placement/partition_size",
+                                              "/store/placement/load_splits_per_core"]}
+
+
+def leaves(value, pointer=""):
+    """A distribution and a mix each count as one value."""
+    if not isinstance(value, dict) or pointer.endswith(("/mix", "/distribution")) or len(value) < 2:
+        return {pointer: value}
+    return {at: leaf for name, inner in value.items() for at, leaf in leaves(inner, f"{pointer}/{name}").items()}
+
+
+class ValueTest(CommandTest):
+    maxDiff = None
+
+    def resolved(self, system, challenge="normal", config=None, **settings):
+        stated = {"keys": 5000, **SHORT, **settings}
+        return leaves(self.result(config or system, DESIGNS[system], challenge, **stated)["config"])
+
+
+class Units(ValueTest):
+    def warnings(self, system, option):
+        self.say("run", system, "-q", "--design", DESIGNS[system], option, rate=100, nodes=6, **SHORT,
+                 **{"select.challenges": ["join", "popular tag"] if system == "video" else ["join"]})
+        return " ".join(line for line in self.notes.splitlines() if "warning" in line)
+
+    def test_implausible_bare_numbers_get_a_warning_also_in_quiet_runs(self):
+        for system, bare, warning, clear in [
+                ("orders", "--set=data_size=45000", "means bytes", "--set=data_size=45000B"),
+                ("orders", "--set=throttle=100", "means bytes", "--set=throttle=25000000"),
+                ("video", "--set=popular_tag=20", "means 2000%", "--set=popular_tag=20x"),
+                ("orders", "--set=join=2x", "means 2 nodes", "--set=join=2"),
+                ("orders", "--over=keys=10,20,40k", "10k,20k,40k", "--over=keys=500,1k")]:
+            self.assertIn(warning, self.warnings(system, bare))
+            self.assertEqual(self.warnings(system, clear), "")
+
+    def test_ordinary_spellings_equal_the_standard_ones(self):
+        self.assertEqual(self.resolved("orders", price="$900", disk="2x1.9TB", retention="3 months", database="redis"),
+                         self.resolved("orders", price=900, disk="3800GB", retention="90d",
+                                       **{"cluster.node.database": "redis"}))
+        self.assertEqual(self.resolved("feed", "celebrity post", celebrity_post="2k")["/feed/followers/most"], 0.4)
+
+    def test_unlimited_throttle_leaves_the_limit_to_the_nodes(self):
+        join = self.cell("kv_store", "ring", "join", throttle="unlimited", keys="100k", rate=5000)["rebalance"]["join"]
+        self.assertEqual((join["throttle_bytes"], join["estimated"]), (None, 0))
+
+
+class Precedence(ValueTest):
+    def test_restating_resolved_values_changes_nothing(self):
+        for seed in range(24):
+            draw = random.Random(seed)
+            system = list(DESIGNS)[seed % len(DESIGNS)]
+            product = "generic" if system == "analytics" else draw.choice(PRODUCTS)
+            before = self.resolved(system, product=product)
+            settings = [at for at in before if at.count("/") > 1 and not at.startswith("/challenge/")]
+            for chosen in (["/store/rebalance/throttle"], draw.sample(settings, 10), draw.sample(settings, 40)):
+                chosen += [other for at in chosen for other in DEPENDENTS.get(at, []) if other in before]
+                with self.subTest(seed=seed, system=system, product=product):
+                    after = self.resolved(system, product=product, **{at: json.dumps(before[at]) for at in chosen})
+                    self.assertEqual({at: (before.get(at), after.get(at)) for at in {*before, *after}
+                                      if before.get(at) != after.get(at)}, {}, chosen)
+
+    def test_shard_list_decides_replication_and_leaves_out_other_placements(self):
+        rows = [f"logs {s} {role} STARTED 1mb data{(s + i) % 4}" for s in range(4) for i, role in enumerate("prr")]
+        (self.folder / "shards.txt").write_text("\n".join(["index shard prirep state store node", *rows]))
+        card = self.card("kv_store", "--challenge=normal", rate=500, **{"store.shards.file": "shards.txt"})
+        self.assertEqual([design["name"] for design in card["designs"]], ["ring"])
+        result = json.loads((self.folder / "r/000_ring_normal.json").read_text())
+        self.assertEqual(result["config"]["store"]["replication"]["scheme"], "primary_backup")
+
+    def test_member_of_a_list_in_a_merged_challenge_keeps_the_others(self):
+        config = {"extends": "kv_store", "challenges": {"mine": HOT_KEY}}
+        self.assertEqual(self.resolved("kv_store", "mine", config, **{"/challenges/mine/workload/extra/0/share": 0.05}),
+                         self.resolved("kv_store", "mine", config, **{"strengths.hot": "5%"}))
+
+
+main()
