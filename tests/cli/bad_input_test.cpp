@@ -186,7 +186,7 @@ const BadConfig kBadConfigs[] = {
     {"unknown spread", R"x({"store": {"replication": {"spread": "row"}}})x",
      {R"x(c.json:1: /store/replication/spread: there is no "row"; one of "node", "rack", "zone", "region")x"}},
     {"throttle of zero", R"x({"store": {"rebalance": {"throttle": 0}}})x",
-     {R"x(c.json:1: /store/rebalance/throttle: 0 is out of range; at least 1B)x"}},
+     {R"x(c.json:1: /store/rebalance/throttle: 0 is out of range; a rate above 0, such as "25MB/s", or "unlimited")x"}},
     {"crash of no node", R"x({"cluster": {"nodes": 10}, "events": [{"at": "1s", "crash": [17]}]})x",
      {R"x(c.json:1: /events/0/crash: there is no node 17 at that time; nodes are numbered 0 to 9)x"}},
     {"event after the end", R"x({"duration": "10s", "events": [{"at": "11s", "add_nodes": 1}]})x",

@@ -41,7 +41,6 @@ bool leaves_run_length_open(const Point& point) {
   constexpr std::array kLengthSettings{"/duration", "/warmup", "/detail", "/sample_above",
                                        "/challenge"};
   return point.stationary && !point.closed_loop &&
-
          std::ranges::none_of(kLengthSettings, [&](const char* setting) {
            return value_at(point.config, setting) != nullptr;
          });

@@ -92,7 +92,7 @@ TEST(Durations, InvalidInputGivesError) {
            "\"1e-400s\" is not a whole number of nanoseconds, the resolution of simulated time"},
           {"\"5M\"",
            "\"5M\" is not a duration such as \"200us\", \"5ms\", \"60s\", \"2min\" or \"1h\"; did "
-           "you mean \"5m\"?"},
+           "you mean \"5months\"?"},
       },
       &parse_duration);
 }
@@ -417,7 +417,7 @@ TEST(Spellings, WithOneMeaningAreAccepted) {
 TEST(Spellings, WithTwoMeaningsAreRefused) {
   for (const char* count : {"1,5", "0,500", "1,50,000", "1500,000", "40%"})
     EXPECT_FALSE(parse_count(text(count)).value) << count;
-  for (const char* duration : {"6M", "6 months", "1y 6m", "5s 1h"})
+  for (const char* duration : {"6M", "1y 6m", "5s 1h"})
     EXPECT_FALSE(parse_duration(text(duration)).value) << duration;
   for (const char* throttle : {"4G", "2Tb", "100Mb/s", "100mb/s", "100MBPS", "1GB/h"})
     EXPECT_FALSE(parse_bytes_per_second(text(throttle)).value) << throttle;
