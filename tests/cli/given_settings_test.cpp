@@ -82,6 +82,7 @@ TEST_F(GivenSettings, AResultWithoutThemNamesWhatStaysFixed) {
        {R"({ "given": { "settings": { "cluster": 3 } } })", R"({ "given": null })"}) {
     patch_result(patch);
     const auto warning = [](const char* set) {
+      std::filesystem::remove("x.json");
       return say({"run", "r.json", "--quiet", "--set", set, "--out", "x.json"}).err;
     };
     EXPECT_NE(warning(kRedisCosts).find("/cluster/node/service"), std::string::npos);

@@ -144,6 +144,14 @@ std::vector<std::string> metrics_placed_by_verdict(const std::string& kind) {
   return {};
 }
 
+/// The metrics that came late because an operation completed no request in the first cell.
+std::vector<std::string> metrics_placed_by_completion(const std::string& kind) {
+  if (kind == "scorecard_feed")
+    return {"ops.follow", "ops.home.latency_us.completed", "ops.post.latency_us.completed"};
+  if (kind == "scorecard_orders") return {"ops.range"};
+  return {};
+}
+
 /// Each released header must be the start of today's. The `moved` metrics need only remain.
 void expect_files_of_release(const char* release, const std::string& kind,
                              const std::vector<std::string>& moved) {
@@ -188,7 +196,7 @@ TEST_P(ReleasedOutput, KeepsItsFileNamesAndColumnOrder) {
   const Spoken s =
       say({"run", config, kind.starts_with("single_") ? "--csv" : "--out", kind, "-q"});
   ASSERT_EQ(s.status, 0) << s.err;
-  expect_files_of_release("3dd73272", kind, {});
+  expect_files_of_release("3dd73272", kind, metrics_placed_by_completion(kind));
   if (!is_older) return;
   for (const char* release : {"ad73d66d", "792d08a5"})
     expect_files_of_release(release, kind, metrics_placed_by_verdict(kind));
