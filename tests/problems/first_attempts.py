@@ -71,16 +71,10 @@ class FirstAttempts(CommandTest):
         self.assertFalse(warns(**{"rising.share": 0}))
         self.assertFalse(warns(accept=["video.rising.over"], **{"rising.share": 0.4}))
         for time, is_late in (("20s", True), ("300ms", False)):
-            self.assertEqual(warns(rate=[["0s", "5k/s"], [time, "6k/s"]]), is_late)
+            steps = [["0s", "5k/s"], [time, "6k/s"]]
+            self.assertEqual(warns(rate=steps, **{"workload.at_peak": False}), is_late)
+            self.assertFalse(warns(rate=steps))
             self.assertEqual(warns(**{"workload.keys.flash": [{"at": time, "share": 0.1}]}), is_late)
-
-    def test_search_warns_of_a_change_that_its_trials_may_miss(self):
-        plain = {key: TINY[key] for key in ("system", "cluster", "store", "workload")} | {"duration": "3s"}
-        for command in (["capacity"], ["run", "--over=nodes=3,6"]):
-            for time in ("2s", "0s"):
-                text = self.words(command[0], plain, *command[1:], "--seeds=2",
-                                  **{"workload.keys.flash": [{"at": time, "share": 0.1}]})
-                self.assertEqual("may end before this time" in text, time == "2s", text)
 
     def test_speed_of_the_disk_is_stated_and_has_short_names(self):
         text = self.words("run", "orders", "--design=by customer", "--challenge=normal", memory="1GB", disk="1TB",

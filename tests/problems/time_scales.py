@@ -60,10 +60,10 @@ class Searches(CommandTest):
         self.assertIn(found["nodes"]["value"], range(4, 10))
 
     def test_max_throughput_is_that_during_a_late_flash_crowd(self):
-        # At this speed, the cap on events ends a trial after about three seconds.
+        # A get takes 40 us with its coordinator and its KiB. The crowd begins long after a trial would end.
         crowd = [{"at": "30s", "for": "30s", "share": 0.5}]
         line = self.words("capacity", PLAIN, "-q", "--seeds=2", service="10us", **{"workload.keys.flash": crowd})
-        self.assert_within(float(re.search(r"Max throughput: (\d+)k", line)[1]), 100 / (0.5 + 0.5 / 6), 0.1)
+        self.assert_within(float(re.search(r"Max throughput: ([\d.]+)k", line)[1]), 25 / (0.5 + 0.5 / 6), 0.1)
 
     def test_compaction_prevents_short_runs(self):
         config = {name: value for name, value in TINY.items() if name != "challenge"}

@@ -22,6 +22,8 @@ LIGHT = ["nodes=9", "cores=64", "keys=2000", "rate=200", "challenge.min_requests
 OPERATIONS = {"kv_store": "get put", "time_series": "write last recent dashboard",
               "feed": "post home user tweet follow", "video": "get view creator tag upload edit",
               "analytics": "event dashboard range", "orders": "place get list update range"}
+# On two products this batch query completes no request, so the release had no such columns.
+OF_COMPLETED_BATCHES = ("ops.across.latency_us.completed.mean", "ops.across.partitions_touched")
 
 
 def files_of(binary, system, product):
@@ -64,7 +66,8 @@ def differences(binary, system):
         for name in sorted(before.keys() ^ now.keys()):
             yield f"{system} on {product}: {name} is {'new' if name in now else 'gone'}"
         for name in before.keys() & now.keys():
-            if not (now[name] + ",").startswith(before[name] + ","):
+            columns = [c for c in now[name].split(",") if c in before[name] or not c.startswith(OF_COMPLETED_BATCHES)]
+            if not (",".join(columns) + ",").startswith(before[name] + ","):
                 yield f"{system} on {product}: {name} must keep its columns, and append new ones"
 
 
