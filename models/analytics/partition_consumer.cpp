@@ -126,9 +126,14 @@ Duration PartitionConsumer::draw_batch_service_time(std::uint64_t events) {
       shared_.service.bits({.request = (std::uint64_t{partition_} << 32) + ++batches_,
                             .entity = 1u << kDrawForBits,
                             .attempt = kBackgroundDraws});
-  return costs.scan.draw(bits.a) +
-         costs.scan_row.draw_sum(events * shared_.config.panes_per_window(), bits.b) +
-         costs.read_time_for_size(shared_.event_size) * static_cast<std::int64_t>(events);
+  const auto charge = [this](ServiceCost cost, Duration time) {
+    return shared_.cluster.work().charge(work_origin_of(shared_.event_operation), cost, time);
+  };
+  return charge(ServiceCost::scan, costs.scan.draw(bits.a)) +
+         charge(ServiceCost::scan_row,
+                costs.scan_row.draw_sum(events * shared_.config.panes_per_window(), bits.b)) +
+         charge(ServiceCost::read_kib,
+                costs.read_time_for_size(shared_.event_size) * static_cast<std::int64_t>(events));
 }
 
 void PartitionConsumer::aggregate_next_event() {
@@ -189,6 +194,7 @@ Process PartitionConsumer::write_sum(std::uint64_t window_sum_number) {
   const std::uint64_t record = hash_integer(sum.client + hash_integer(partition_));
   const Bytes size = shared_.window_aggregate_size(added.events);
   Attempt attempt{};
+  attempt.context.set_operation(shared_.event_operation);
   attempt.request.id = RequestId{(sum.name ^ record) + moves};
   attempt.request.zone = shared_.cluster[node_].setup().zone;
   co_await shared_.tables.write_sum(&attempt, sum.client, record, size, kPoll);

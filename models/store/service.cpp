@@ -230,6 +230,7 @@ void Service::record_coordination_time(const Route& route, const Attempt& attemp
     routers_->count_request();
     return routers_->count_work(service_time);
   }
+  cluster_.work().charge(attempt.context.origin, ServiceCost::coordinate, service_time);
   const bool reads = !is_write_access(access_of(attempt.request));
   route.table->shards().work_counters().routed[reads ? 1 : 0] += service_time;
 }

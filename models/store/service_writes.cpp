@@ -81,6 +81,7 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write,
                                                network_random_.bits(draw).a, &attempt->context);
       if (there) {
         write.table->prefetch(write.key);
+        cluster_.work().charge(attempt->context.origin, ServiceCost::coordinate, work);
         there = co_await cluster_[node].serve(work, &attempt->context);
       }
     }

@@ -93,7 +93,8 @@ Process PointMaintenance::roll_up_points_on_node(NodeId node, std::uint64_t poin
       roll_up_cpu_time(service, config_, all, service.scan_row.draw_sum(rows, bits.a));
   // If the node is down, retry until it recovers.
   while (cluster.time_when_node_left(node) == kNever) {
-    Node::Job job = cluster[node].serve(needed);
+    Node::Job job = cluster[node].serve(
+        cluster.work().charge(kBackgroundWork, ServiceCost::maintenance, needed));
     if (const bool served = co_await job; served) {
       points_.shards().work_counters().unplaced += job.service_time();
       counts_.rolled_up += points;
@@ -144,8 +145,9 @@ Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t core_i
 
 Task<bool> PointMaintenance::rewrite_bytes_on_node(NodeId node, Bytes size) {
   Cluster& cluster = points_.shards().cluster();
-  Node::Job job =
-      cluster[node].serve(rewrite_cpu_time(cluster.config().node.service, config_, size));
+  Node::Job job = cluster[node].serve(
+      cluster.work().charge(kBackgroundWork, ServiceCost::maintenance,
+                            rewrite_cpu_time(cluster.config().node.service, config_, size)));
   if (NodeStorage* storage = cluster[node].storage()) storage->add_sequential_io(job, size, true);
   if (const bool served = co_await job; !served) co_return false;
   points_.shards().work_counters().unplaced += job.service_time();

@@ -72,7 +72,7 @@ add_unit(placement -O2 models/placement/* models/lab/key_* models/lab/lab_keys m
 add_unit(systems -O2 models/kv_store/* models/time_series/* models/feed/* models/video/* models/analytics/*
          models/orders/*)
 add_unit(tools -Oz sim/tools/config/* sim/tools/settings/*)
-add_unit(verdict -Oz sim/tools/values/* sim/tools/output/metric_* sim/tools/output/shell_quoting
+add_unit(verdict -Oz sim/tools/values/* sim/tools/output/demand_text sim/tools/output/metric_* sim/tools/output/shell_quoting
          sim/tools/stats/answer_template sim/tools/stats/point_runs sim/tools/stats/slo sim/tools/stats/verdicts
          sim/tools/scorecard/decision/* sim/tools/ranking/design_names sim/tools/scorecard/wording/scorecard_text
          sim/tools/assessment/refuted_warnings)

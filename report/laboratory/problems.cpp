@@ -120,13 +120,16 @@ std::string run_cell(std::string_view request,
   const Scenario& scenario = *cell.config.first;
   NodeReplay replay{scenario.duration};
   const auto observe = [&](const RunProgress& now) {
+    if (now.cluster == nullptr) return;  // the run has ended, and its demand is measured
     replay.observe(now);
     progress(now);
   };
-  const RunResult result = run_scenario(scenario, {.progress = observe});
-  const RunRecord run{.point = cell.config.points[0].values,
-                      .status = RunStatus::ok,
-                      .metrics = MetricValues{RunMetrics{result.metrics}, {}}};
+  const RunResult result =
+      run_scenario(scenario, {.progress = observe, .measures_excess_demand = true});
+  const RunRecord run{
+      .point = cell.config.points[0].values,
+      .status = RunStatus::ok,
+      .metrics = MetricValues{RunMetrics::with_demand(result.metrics, result.demand), {}}};
   ScorecardCell judged = judge_challenge_run(run);
   judged.point = 0;
   judged.is_applicable = cell.config.notes.inapplicable.empty();
@@ -134,10 +137,12 @@ std::string run_cell(std::string_view request,
   std::string verdict = challenge_run_line(run);
   if (!judged.is_applicable)
     verdict += "; the challenge does not apply (n/a), since the design has no cache";
+  const Scorecard card;
+  const ScorecardText text{ranking, card};
   return json_text(PageJson{{"metrics", result.metrics},
                             {"holds", judged.holds()},
-                            {"text", ScorecardText{ranking, {}}.cell_text(judged)},
-                            {"reason", judged.reason},
+                            {"text", text.cell_text(judged)},
+                            {"reason", text.cell_reason(judged)},
                             {"verdict", verdict},
                             {"warnings", warning_texts(cell, run)},
                             {"events", result.events},

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "sim/cluster/types.h"
+#include "sim/cluster/work_counters.h"
 #include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
@@ -63,18 +64,24 @@ struct WaitTicket {
 /// The attempt's deadline, priority and tracing state, as nodes and the network need them. Jobs
 /// point to it, so it is kept small.
 struct JobContext {
-  static constexpr std::uint32_t kNoTie = UINT32_MAX;
+  static constexpr unsigned kTieBits = 32 - kWorkOriginBits;
+  static constexpr std::uint32_t kNoTie = (1u << kTieBits) - 1;
   static constexpr std::uint8_t kMaxTraced = 63;
 
   Time deadline{kNever};  ///< when the client times out the attempt
   /// Slot of the attempt's pair of tied requests; see TiedRequests.
-  std::uint32_t tie{kNoTie};
+  std::uint32_t tie : kTieBits{kNoTie};
+  WorkOrigin origin : kWorkOriginBits{kBackgroundWork};
   std::uint16_t tie_generation{};
   Priority priority{Priority::background};
   bool second : 1 {false};      ///< whether the attempt is the hedge of its pair
   bool claims : 1 {false};      ///< whether starting this job cancels the tied attempt
   std::uint8_t traced : 6 {0};  ///< the request's trace number in the SpanLog; 0 if untraced
   WaitTicket waits{};
+
+  void set_operation(OperationId operation) {
+    origin = work_origin_of(operation) & ((1u << kWorkOriginBits) - 1);
+  }
 
   static constexpr std::uint8_t kMostTraced SHARDSIM_ALIAS_OF(kMaxTraced);
 };

@@ -189,6 +189,7 @@ void Clients::start_request(const Request& request, Join<char>::Branch on_finish
 
 inline void Clients::begin_request(Attempt& attempt) {
   log_.offered(attempt.request);
+  attempt.context.set_operation(attempt.request.operation);
   attempt.first_sent = simulation_.now();
   if (waits_ != nullptr) attempt.context.waits = waits_->begin_request(attempt);
 }

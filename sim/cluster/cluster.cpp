@@ -1,5 +1,6 @@
 #include "sim/cluster/cluster.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "sim/cluster/cache_machines.h"
@@ -44,6 +45,8 @@ Cluster::Cluster(Simulation& simulation, const ClusterConfig& config, std::uint6
       detector_(config),
       network_(simulation, topology_, config.network, nodes_) {
   counters_.add(network_.counters());
+  counters_.add_without_warmup_reset([this] { return std::as_writable_bytes(work_.all()); });
+  counters_.call_when_warmup_ends([this] { std::ranges::fill(work_.all(), OfferedWork{}); });
   for (std::uint32_t i = 0; i < config.nodes; ++i) add_node();
   waits_ = std::make_unique<WaitLog>(*this);
   network_.attach(*waits_);

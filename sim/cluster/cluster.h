@@ -14,6 +14,7 @@
 #include "sim/cluster/ties.h"
 #include "sim/cluster/topology.h"
 #include "sim/cluster/types.h"
+#include "sim/cluster/work_counters.h"
 #include "sim/engine/alias.h"
 
 namespace shardsim {
@@ -82,6 +83,9 @@ class Cluster {
   Network& network() { return network_; }
   const Network& network() const { return network_; }
   RunCounters& counters() { return counters_; }
+  /// Since the end of the warm-up.
+  WorkCounters& work() { return work_; }
+  const WorkCounters& work() const { return work_; }
   std::size_t size() const { return nodes_.size(); }
   /// A node, router or cache. size() counts only the nodes.
   Node& operator[](NodeId id) { return machine_with_id(nodes_, router_nodes_, cache_nodes_, id); }
@@ -226,6 +230,7 @@ class Cluster {
   const ClusterConfig& config_;
   RandomStream pause_random_;
   RunCounters counters_;
+  WorkCounters work_;
   Topology topology_;
   Nodes nodes_;
   NodeFaults node_faults_;

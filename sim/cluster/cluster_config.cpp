@@ -43,6 +43,7 @@ ServiceConfig ServiceConfig::service_times_for_append_only_table() const {
   ServiceConfig log = *this;
   log.put = log.multi_put = append;
   log.write_kib = Duration{0};
+  log.is_append_only = true;
   return log;
 }
 

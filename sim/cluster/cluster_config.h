@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/node_config.h"
+#include "sim/cluster/work_counters.h"
 #include "sim/config/fields.h"
 #include "sim/engine/alias.h"
 #include "sim/products/databases.h"
@@ -27,7 +28,9 @@ struct ServiceConfig {
   /// Time for each KiB that is read, in addition to `get` and `scan_row`.
   Duration read_kib{10'000};
   Duration write_kib{50'000};  ///< time for each KiB that is written, in addition to `put`
-  Durations stream;  ///< time for each KiB of moved data, at both the sender and the receiver
+  Durations stream;       ///< time for each KiB of moved data, at both the sender and the receiver
+  bool is_append_only{};  ///< no setting: `put` and `multi_put` are copies of `append`
+
   /// The service times of the default database, database_presets().front().
   ServiceConfig();
   explicit ServiceConfig(const DatabaseCosts& costs);
@@ -39,6 +42,18 @@ struct ServiceConfig {
     if (&first_record_time == &get) return multi_get;
     if (&first_record_time == &put) return multi_put;
     return &first_record_time == &scan ? multi_scan : first_record_time;
+  }
+  /// The setting behind `times`, which must be a member of this struct.
+  ServiceCost cost_of(const Durations& times) const {
+    if (&times == &get) return ServiceCost::get;
+    if (&times == &put) return is_append_only ? ServiceCost::append : ServiceCost::put;
+    if (&times == &scan) return ServiceCost::scan;
+    if (&times == &multi_get) return ServiceCost::multi_get;
+    if (&times == &multi_put) return is_append_only ? ServiceCost::append : ServiceCost::multi_put;
+    if (&times == &multi_scan) return ServiceCost::multi_scan;
+    if (&times == &scan_row) return ServiceCost::scan_row;
+    if (&times == &append) return ServiceCost::append;
+    return &times == &stream ? ServiceCost::stream : ServiceCost::coordinate;
   }
   /// The mean service time of a batch of `record_count` records, excluding per-KiB costs.
   Duration mean_batch_service_time(const Durations& first_record_time, double record_count) const {

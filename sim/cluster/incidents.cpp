@@ -200,8 +200,10 @@ void Incidents::resize_nodes(const EventConfig& event_config) {
   last_change_ = simulation().now();
   std::optional<double> speed = event_config.size.speed;
   if (speed) *speed /= cluster_.cpu_time_factor();
+  std::optional<std::uint32_t> cores = event_config.size.servers;
+  if (cores) *cores *= cluster_.config().node.contention.overprovisioning;
   for (const NodeId n : to_node_ids(event_config.resize)) {
-    cluster_[n].resize(event_config.size.servers, speed, event_config.size.weight);
+    cluster_[n].resize(cores, speed, event_config.size.weight);
     if (setup_.resized) setup_.resized(n);
   }
   // Rebuilds the placement with the new weights.

@@ -92,6 +92,22 @@ void Node::apply_slowness_and_random_pauses(Job& job) {
     announce_wait(job.wait_ticket(), WaitCause::cpu, job.arrived_, now + service);
 }
 
+void Node::count_streaming_job(const Job& job) {
+  const Time now = simulation_->now();
+  std::erase_if(streaming_until_, [now](Time end) { return end <= now; });
+  streaming_until_.push_back(now + job.service_);
+  streaming_.cpu += job.service_;
+  if (job.core_ == Job::kAnyCore) return;
+  streaming_.cores.resize(core_busy_times().size());
+  streaming_.cores[job.core_] += job.service_;
+}
+
+Duration Node::executed_streaming_time() const {
+  Duration time = streaming_.cpu;
+  for (const Time end : streaming_until_) time -= std::max(0ns, end - simulation_->now());
+  return time;
+}
+
 void Node::report_request() const {
   if (RunHistory* history = simulation_->history())
     history->machine_used(*this, MachineUse::request, 1);
@@ -189,6 +205,8 @@ void Node::crash() {
   if (!up_ && !paused_) return;
   counters_.wasted_ns -= remaining_work_past_deadline().count();
   wasted_until_.clear();
+  streaming_.cpu = executed_streaming_time();
+  streaming_until_.clear();
   if (up_) accrue_busy_time();
   if (paused_) pauses_.back().to = simulation_->now();
   up_ = paused_ = false;

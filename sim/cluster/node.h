@@ -13,6 +13,7 @@
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/types.h"
 #include "sim/cluster/wait.h"
+#include "sim/cluster/work_counters.h"
 #include "sim/engine/alias.h"
 #include "sim/engine/simulation.h"
 
@@ -120,6 +121,10 @@ class alignas(64) Node {
     c.wasted_ns -= remaining_work_past_deadline().count();
     return c;
   }
+  StreamingWork& streaming() { return streaming_; }
+  const StreamingWork& streaming() const { return streaming_; }
+  /// StreamingWork::cpu without the part that running jobs have yet to execute.
+  Duration executed_streaming_time() const;
   /// Mutable view of the counters, for extrapolation over skipped time.
   LoadCounters load_counters() {
     if (up_) accrue_busy_time();
@@ -162,6 +167,10 @@ class alignas(64) Node {
     static constexpr std::uint16_t kAnyCore = UINT16_MAX;
     /// Lets only this core serve the job. `core` comes from Node::core_of().
     void pin_to_core(std::uint16_t core) { core_ = core; }
+
+    /// Counts the job in Node::streaming(). It must have no context.
+    void mark_as_streaming() { is_streaming_ = true; }
+    bool is_streaming() const { return is_streaming_; }
 
     // Disk reads and log flush that the job needs after its service; set by NodeStorage.
     static constexpr std::uint32_t kMaxAccesses = 0x7fff'ffff;  ///< 256 TiB of contiguous records
@@ -230,6 +239,7 @@ class alignas(64) Node {
     std::uint16_t core_{kAnyCore};  ///< the job's core, on a shard-per-core node
     static constexpr std::uint32_t kLogged = kMaxAccesses + 1;
     std::uint32_t storing_{};  ///< number of disk reads, plus the kLogged flag
+    bool is_streaming_{};
   };
   /// A job that occupies a core for `cpu_time`. `context` must outlive the job; null for background
   /// work, which has no deadline.
@@ -388,13 +398,17 @@ class alignas(64) Node {
     job.interruptions_ = interruptions_;
     const Time end = simulation_->now() + service;
     simulation_->schedule(end, job);
-    if (job.context_ == nullptr) return;
+    if (job.context_ == nullptr) {
+      if (job.is_streaming_) count_streaming_job(job);
+      return;
+    }
     if (end >= job.context_->deadline) [[unlikely]]
       count_work_past_deadline(service);
     if (job.context_->claims) [[unlikely]]
       notify_tied_attempt_started(*job.context_);
   }
   void apply_slowness_and_random_pauses(Job& job);
+  void count_streaming_job(const Job& job);
   void start_next_job() {
     if (discipline_ != nullptr) [[unlikely]]
       return dequeue_by_queue_discipline();
@@ -500,6 +514,8 @@ class alignas(64) Node {
   SpanLog* spans_{};  ///< request trace log; null if tracing is off
   std::unique_ptr<NodeStorage> storage_;
   std::unique_ptr<RandomPauses> random_pauses_;
+  StreamingWork streaming_;
+  std::vector<Time> streaming_until_;  ///< completion times of streaming jobs; some may be past
 };
 
 }  // namespace shardsim

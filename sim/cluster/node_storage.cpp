@@ -137,7 +137,7 @@ Process NodeStorage::finish_job_io(Node::Job* job) {
   bool done = true;
   if (job->disk_reads() > 0) {
     node_.announce_wait(job->wait_ticket(), WaitCause::disk, since);
-    done = co_await read_disk(job->disk_reads());
+    done = co_await read_disk(job->disk_reads(), job->is_streaming());
     node_.record_wait(job->wait_ticket(), WaitCause::disk, since, simulation_.now());
     ++shared_.counters.disk_jobs;
     shared_.counters.waited_for_disk += simulation_.now() - since;
@@ -146,7 +146,7 @@ Process NodeStorage::finish_job_io(Node::Job* job) {
   job->finish_storage_wait(done, simulation_.now() - since);
 }
 
-Task<bool> NodeStorage::read_disk(std::uint32_t read_count) {
+Task<bool> NodeStorage::read_disk(std::uint32_t read_count, bool is_streaming) {
   const std::uint32_t incarnation = node_.incarnation();
   co_await disk_slots_.take();
   // After a crash, queued reads release their disk queue slots without reading.
@@ -158,6 +158,7 @@ Task<bool> NodeStorage::read_disk(std::uint32_t read_count) {
     const std::size_t node = node_.id().index();
     if (node >= shared_.disk_busy.size()) shared_.disk_busy.resize(node + 1);
     shared_.disk_busy[node] += takes;
+    if (is_streaming) node_.streaming().disk += takes;
     if (RunHistory* history = simulation_.history())
       history->machine_used(node_, MachineUse::disk, takes.count());
     co_await simulation_.delay(takes);

@@ -135,7 +135,7 @@ class NodeStorage {
   void wait_for_flush(std::coroutine_handle<> waiting);
   Process run_log_flushes();
   Time draw_flush_end_time();
-  Task<bool> read_disk(std::uint32_t read_count);
+  Task<bool> read_disk(std::uint32_t read_count, bool is_streaming);
   Task<bool> run_background_work(Duration cpu_time, Duration* cpu_time_counter);
   Process run_compaction();
   /// Marks the node's data as modified, which schedules a snapshot.

@@ -3,6 +3,7 @@
 #include <cstddef>
 
 #include "sim/cluster/attempt.h"
+#include "sim/engine/check.h"
 #include "sim/engine/poison.h"
 
 namespace shardsim {
@@ -15,7 +16,8 @@ void TiedRequests::create_tied_attempt_pair(std::uint64_t request, std::uint16_t
     // Reserves the free list now, so that releasing a tie's slot never allocates.
     free_.reserve(ties_.capacity());
   }
-  context.tie = free_.back();
+  SHARDSIM_CHECK(free_.back() < JobContext::kNoTie, "fewer than 2^23 requests are tied at once");
+  context.tie = free_.back() & JobContext::kNoTie;
   free_.pop_back();
   Tie& t = ties_[context.tie];
   asan::unpoison(&t, sizeof(Tie));

@@ -74,12 +74,13 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.text("peak_resource", run.peak_resource,
             "That resource: cpu, core, disk, outbound, inbound, routers, consumer, row_lock, "
             "capacity, key_rate, caches or cache_network.");
-  sink.text("overload", run.seen.overload,
+  sink.text("overload", overload_text(run.seen),
             "The resource whose queue grows; empty if there is none.");
-  sink.text("growing_backlog", run.seen.backlog, "The backlog that grows; empty if there is none.");
-  sink.text("data_loss", run.seen.loss,
+  sink.text("growing_backlog", growing_backlog_text(run.seen),
+            "The backlog that grows; empty if there is none.");
+  sink.text("data_loss", data_loss_text(run.seen),
             "The data lost since the challenge began; empty if none was.");
-  sink.text("stalled_migration", run.seen.stalled,
+  sink.text("stalled_migration", stalled_migration_text(run.seen),
             "The cause of a migration that does not progress; empty if there is none.");
   sink.number("moved_over_all", run.seen.moved,
               "Share of the stored data that joins and leaves plan to move; null without any.");
@@ -188,17 +189,19 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
   };
   const std::optional<DesignCheck> failure = design_check_named(text("failure"));
   if (!failure) return {};
-  return ChallengeOutcome{.name = text("name"),
-                          .verdict = {*failure, text("cell"), text("reason")},
-                          .errors = number("error_fraction"),
-                          .errors_before = number("error_before_fraction"),
-                          .peak_utilization = number("peak_utilization"),
-                          .peak_resource = text("peak_resource"),
-                          .bounds = stored_challenge_bounds(*stored),
-                          .is_streaming = streams_for_nodes_between(
-                              metrics, number("window_start_s"), number("window_end_s")),
-                          .space_utilization = number("space_utilization"),
-                          .space = text("space")};
+  return ChallengeOutcome{
+      .name = text("name"),
+      .verdict = {*failure, text("cell"), text("reason")},
+      .errors = number("error_fraction"),
+      .errors_before = number("error_before_fraction"),
+      .peak_utilization = number("peak_utilization"),
+      .peak_resource = text("peak_resource"),
+      .bounds = stored_challenge_bounds(*stored),
+      .is_streaming =
+          streams_for_nodes_between(metrics, number("window_start_s"), number("window_end_s")),
+      .space_utilization = number("space_utilization"),
+      .space = text("space"),
+      .moves_too_much = number("moved_over_all") > kMaxMovedFactor * number("ideal_over_all")};
 }
 
 }  // namespace shardsim

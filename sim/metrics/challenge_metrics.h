@@ -15,6 +15,7 @@
 #include "sim/metrics/design_checks.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/metrics/utilization_levels.h"
 
 namespace shardsim {
 
@@ -79,6 +80,16 @@ struct ChallengeOutcome {
   double space_utilization{};
   std::string space{};  ///< LimitKind::space; empty if it is unlimited
 
+  bool moves_too_much{};
+
+  /// Whether it fails by refused calls or the data that it moves or loses, and overload is not the
+  /// cause.
+  bool fails_at_any_load() const {
+    const DesignCheck failure = verdict.failure;
+    return moves_too_much || failure == DesignCheck::data_moved ||
+           failure == DesignCheck::refused ||
+           (failure == DesignCheck::data_loss && peak_utilization < kLimitingUtilization);
+  }
   /// Whether overload has ended the run at once. Such a run fails that check in spite of its
   /// errors, which otherwise come first, or has not even reached its window.
   bool is_overload_certain() const {

@@ -51,27 +51,6 @@ struct Hotspot {
   std::function<std::string(std::size_t)> name_of{};
 };
 
-void describe_load_distribution(const Hotspot& hotspot, MetricSink& sink) {
-  std::vector<double> x;
-  for (std::size_t i = 0; i < hotspot.loads.size(); ++i) {
-    const double w = hotspot.weights.empty() ? 1 : hotspot.weights[i];
-    x.push_back(w > 0 ? hotspot.loads[i] / w : kUnknown);
-  }
-  const bool listed = x.size() <= kMaxListedLoads;
-  if (!listed) {
-    std::erase_if(x, [](double v) { return std::isnan(v); });
-    std::ranges::sort(x);
-    std::vector<double> quantiles;
-    for (std::size_t i = 0; i < kMaxListedLoads && !x.empty(); ++i) {
-      quantiles.push_back(x[(2 * i + 1) * x.size() / (2 * kMaxListedLoads)]);
-    }
-    x = std::move(quantiles);
-  }
-  sink.text("loads_by", listed ? "id" : "quantile",
-            "Layout of `loads`: one entry per id, or 1,000 ascending quantiles.");
-  sink.numbers("loads", x, hotspot.load_meaning);
-}
-
 void describe_top_ten_by_load(const std::vector<HottestEntry>& hottest, const char* load_meaning,
                               bool in_percent, const HotspotLabels& labels, MetricSink& sink) {
   sink.list(
@@ -133,48 +112,23 @@ void describe_load_imbalance(const Hotspot& hotspot, MetricSink& sink) {
         {hot.index, hotspot.name_of ? hotspot.name_of(hot.index) : "", hot.x, hot.share});
   }
   describe_top_ten_by_load(hottest, hotspot.load_meaning, hotspot.in_percent, hotspot.labels, sink);
-  describe_load_distribution(hotspot, sink);
+  describe_load_distribution(hotspot.loads, hotspot.weights, hotspot.load_meaning, sink);
 }
 
-/// CPU utilization without the nodes that are down at the end of the run, or that joined and still
-/// wait for their data. A dedicated replica set is represented by its most loaded node: secondaries
-/// do little work, which no placement changes.
 void describe_serving_node_utilization(const MetricsInput& input, const NodeLoads& nodes,
                                        MetricSink& sink) {
-  Time filling_since = kNever;
-  for (const RebalanceOperation& o : input.system.rebalances) {
-    if (!o.finished) filling_since = std::min(filling_since, o.start);
-  }
-  std::vector<bool> left_out(nodes.busy_s.size());
-  for (const NodeId node : input.faults.down_at_end) left_out[node.value] = true;
-  std::vector<double> busy_s;
-  std::vector<double> capacity_s;
+  const ServingLoads counted = serving_node_loads(nodes, input.system, input.faults.down_at_end);
+  const std::vector<double>& busy_s = counted.busy_s;
   const std::uint32_t per_shard = input.system.nodes_per_shard;
-  const std::vector<std::uint32_t>& listed = input.system.shard_of_node;
-  std::map<std::uint32_t, std::size_t> index_of_shard;
-  for (std::uint32_t i = 0; i < left_out.size(); ++i) {
-    const Time joined = input.recorder->node(NodeId{i}).joined;
-    if (left_out[i] || (joined > kStart && joined >= filling_since)) continue;
-    const std::uint32_t shard = listed.empty() ? i / per_shard : i < listed.size() ? listed[i] : i;
-    const std::size_t at = index_of_shard.try_emplace(shard, busy_s.size()).first->second;
-    if (at == busy_s.size()) {
-      busy_s.push_back(nodes.busy_s[i]);
-      capacity_s.push_back(nodes.capacity_s[i]);
-    } else if (nodes.busy_s[i] * capacity_s[at] > busy_s[at] * nodes.capacity_s[i] ||
-               capacity_s[at] == 0) {
-      busy_s[at] = nodes.busy_s[i];
-      capacity_s[at] = nodes.capacity_s[i];
-    }
-  }
   sink.object_if(per_shard > 1, "shards",
                  "Present only if each shard is a replica set on its own nodes.",
                  [&] { sink.integer("nodes_each", per_shard, "Nodes per shard."); });
-  sink.object_if(busy_s.size() < left_out.size() && !busy_s.empty(), "serving_nodes",
+  sink.object_if(busy_s.size() < nodes.busy_s.size() && !busy_s.empty(), "serving_nodes",
                  "CPU utilization without the nodes that are down at the end of the run or joined "
                  "and still wait for their data. Of a shard on its own nodes, only the most loaded "
                  "node counts. Missing if all nodes count.",
                  [&] {
-                   const Imbalance serving = imbalance(busy_s, capacity_s);
+                   const Imbalance serving = imbalance(busy_s, counted.capacity_s);
                    sink.members_called("serving nodes");
                    sink.integer("count", busy_s.size(), "Nodes that are counted.");
                    sink.number("mean", serving.mean, "Their mean CPU utilization.", kFraction);
@@ -363,6 +317,28 @@ Popularity key_popularity_of(const MetricsInput& input) {
   }
   std::ranges::stable_sort(p.groups, std::greater{}, &PopularityGroup::share_each);
   return p;
+}
+
+void describe_load_distribution(std::span<const double> loads, std::span<const double> weights,
+                                const char* meaning, MetricSink& sink) {
+  std::vector<double> x;
+  for (std::size_t i = 0; i < loads.size(); ++i) {
+    const double w = weights.empty() ? 1 : weights[i];
+    x.push_back(w > 0 ? loads[i] / w : kUnknown);
+  }
+  const bool listed = x.size() <= kMaxListedLoads;
+  if (!listed) {
+    std::erase_if(x, [](double v) { return std::isnan(v); });
+    std::ranges::sort(x);
+    std::vector<double> quantiles;
+    for (std::size_t i = 0; i < kMaxListedLoads && !x.empty(); ++i) {
+      quantiles.push_back(x[(2 * i + 1) * x.size() / (2 * kMaxListedLoads)]);
+    }
+    x = std::move(quantiles);
+  }
+  sink.text("loads_by", listed ? "id" : "quantile",
+            "Layout of `loads`: one entry per id, or 1,000 ascending quantiles.");
+  sink.numbers("loads", x, meaning);
 }
 
 void describe_hotspots(const MetricsInput& input, MetricSink& sink) {

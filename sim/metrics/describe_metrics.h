@@ -1,5 +1,7 @@
 #pragma once
 
+#include <span>
+
 #include "sim/engine/alias.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metrics.h"
@@ -32,6 +34,9 @@ void describe_operation(const OperationRecord& record, const Recorder& run, Metr
 void describe_clients(const MetricsInput& input, const OperationRecord& all_operations,
                       MetricSink& sink);
 void describe_hotspots(const MetricsInput& input, MetricSink& sink);
+/// Emits `loads` and `loads_by`, with each load divided by its weight. `weights` may be empty.
+void describe_load_distribution(std::span<const double> loads, std::span<const double> weights,
+                                const char* meaning, MetricSink& sink);
 /// Describes the part of `hotspot` with max throughput and the utilizations that limit it.
 void describe_max_throughput(const MetricsInput& input, const NodeLoads& nodes, MetricSink& sink);
 void describe_waits(const MetricsInput& input, MetricSink& sink);
@@ -58,6 +63,8 @@ double measured_sending_duration_s(const Recorder& recorder);
 /// The consumed capacity units as a multiple of what the tightest limit supplies without burst
 /// capacity; NaN without provisioned capacity.
 double sustained_capacity_utilization(const MetricsInput& input);
+/// The highest ratio of a key's request rate to its limit; NaN without such a limit.
+double key_rate_utilization(const MetricsInput& input);
 /// The workload's expected key popularity or, if that is unknown, the popularity measured by the
 /// heavy-hitter sketch.
 Popularity key_popularity_of(const MetricsInput& input);

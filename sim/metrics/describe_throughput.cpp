@@ -61,17 +61,6 @@ CacheUtilization cache_tier_utilization(const MetricsInput& input) {
       .max_interface = of(seconds(caches->max_interface_busy))};
 }
 
-/// The highest ratio of a key's request rate to its limit; NaN without such a limit.
-double key_rate_utilization(const MetricsInput& input) {
-  const double limited_s = input.system.rate_limited_s;
-  double utilization =
-      limited_s > 0 ? limited_s / seconds(input.recorder->measurement_duration()) : kUnknown;
-  for (const LimitUse& use : input.limits) {
-    if (use.kind().is_rate) utilization = std::fmax(utilization, use.value / use.limit);
-  }
-  return utilization;
-}
-
 /// The offered rate, extrapolated linearly to the point at which the first resource saturates or
 /// the first quota is used up. NaN if the run does not support that extrapolation. A quota may be
 /// exceeded in the run itself: that distorts nothing until requests are throttled.
@@ -218,6 +207,16 @@ void describe_limits(const MetricsInput& input, MetricSink& sink) {
                      sink.number("limit", use.limit, "The limit, in " + unit + ".");
                    });
   }
+}
+
+double key_rate_utilization(const MetricsInput& input) {
+  const double limited_s = input.system.rate_limited_s;
+  double utilization =
+      limited_s > 0 ? limited_s / seconds(input.recorder->measurement_duration()) : kUnknown;
+  for (const LimitUse& use : input.limits) {
+    if (use.kind().is_rate) utilization = std::fmax(utilization, use.value / use.limit);
+  }
+  return utilization;
 }
 
 }  // namespace shardsim

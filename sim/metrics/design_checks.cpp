@@ -1,6 +1,7 @@
 #include "sim/metrics/design_checks.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -43,7 +44,8 @@ FailedChecks failure_if(bool fails, const char* brief, const std::string& reason
 }
 
 FailedChecks check_data_loss(const Observations& seen) {
-  return failure_if(!seen.loss.empty(), "data lost", fmt::format("data is lost ({})", seen.loss));
+  return failure_if(seen.keys_lost > 0 || !seen.losses.empty(), "data lost",
+                    fmt::format("data is lost ({})", data_loss_text(seen)));
 }
 
 /// The error rate without the operations that have a bound of their own.
@@ -84,16 +86,16 @@ FailedChecks check_errors(const Observations& seen) {
 }
 
 FailedChecks check_overload(const Observations& seen) {
-  return failure_if(!seen.overload.empty(), "saturated", seen.overload);
+  return failure_if(seen.overload.has_value(), "saturated", overload_text(seen));
 }
 
 FailedChecks check_backlog(const Observations& seen) {
-  return failure_if(!seen.backlog.empty(), "backlog", seen.backlog);
+  return failure_if(!seen.growing_backlog.empty(), "backlog", growing_backlog_text(seen));
 }
 
 FailedChecks check_migration_progress(const Observations& seen) {
-  return failure_if(!seen.stalled.empty(), "stalled",
-                    fmt::format("a migration is stalled ({})", seen.stalled));
+  return failure_if(seen.stalled.has_value(), "stalled",
+                    fmt::format("a migration is stalled ({})", stalled_migration_text(seen)));
 }
 
 FailedChecks check_data_moved(const Observations& seen) {
@@ -209,6 +211,41 @@ bool Observations::has_own_error_bound(std::string_view operation) const {
   const std::string metric =
       fmt::format("/metrics/ops/{}/latency_us/never_fraction", escape_pointer_segment(operation));
   return std::ranges::count(bounds, metric, &MeasuredBound::metric) > 0;
+}
+
+std::string data_loss_text(const Observations& seen) {
+  std::vector<std::string> parts;
+  if (seen.keys_lost > 0) parts.push_back(readable_percent(seen.keys_lost) + " of the keys");
+  for (const auto& [label, count] : seen.losses)
+    parts.push_back(std::isnan(count) ? label : fmt::format("{}: {:.0f}", label, count));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::string overload_text(const Observations& seen) {
+  if (!seen.overload) return {};
+  switch (seen.overload->sign) {
+    case Saturation::Sign::piling_batches:
+      return "batch requests pile up on a saturated node";
+    case Saturation::Sign::full_queues:
+      return "over half of all queue slots are full";
+    case Saturation::Sign::request_memory:
+      return "requests in flight pile up beyond the simulator's limit of " +
+             readable_bytes(seen.overload->limit_bytes);
+    case Saturation::Sign::growing_queue:
+      break;
+  }
+  return description_of(seen.overload->resource).phrase() + " is saturated";
+}
+
+std::string growing_backlog_text(const Observations& seen) {
+  return seen.growing_backlog.empty() ? "" : "the " + seen.growing_backlog + " grows";
+}
+
+std::string stalled_migration_text(const Observations& seen) {
+  if (!seen.stalled) return {};
+  const auto& [cause, down_node] = *seen.stalled;
+  return down_node ? fmt::format("{}, but node {} is down", cause, down_node->value)
+                   : cause + ", but an earlier migration has not ended";
 }
 
 std::string_view design_check_name(DesignCheck check) {

@@ -13,9 +13,11 @@
 #include <vector>
 
 #include "sim/cluster/limits.h"
+#include "sim/cluster/types.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metric_unit.h"
+#include "sim/metrics/resource_kinds.h"
 
 namespace shardsim {
 
@@ -52,16 +54,36 @@ struct OperationErrors {
 /// The operations that had requests in a run.
 std::vector<OperationErrors> operation_errors_in(const Numbers& metrics);
 
+struct LostData {
+  std::string label{};  ///< "acknowledged writes"
+  double count{kUnknown};
+};
+
+/// How a run has shown that it is overloaded.
+struct Saturation {
+  enum class Sign : std::uint8_t { growing_queue, piling_batches, full_queues, request_memory };
+  Sign sign{};
+  ResourceKind resource{};
+  double limit_bytes{};  ///< of the simulator's memory, for `request_memory`
+};
+
+/// A migration that does not progress.
+struct StalledMigration {
+  std::string cause{};                ///< RebalanceOperation::cause
+  std::optional<NodeId> down_node{};  ///< if there is none, it waits for an earlier migration
+};
+
 /// What has been measured of a design. The defaults pass all checks.
 struct Observations {
-  std::string loss{};  ///< "acknowledged writes: 12"
+  double keys_lost{};  ///< a share
+  std::vector<LostData> losses{};
   double error_rate{};
   std::vector<OperationErrors> operations{};
   /// A bound on errors replaces it.
   double max_error_rate{kUsualFailures};
-  std::string overload{};  ///< "the most loaded node is saturated"
-  std::string backlog{};   ///< "the index backlog grows"
-  std::string stalled{};   ///< the cause of a migration that does not progress
+  std::optional<Saturation> overload{};
+  std::string growing_backlog{};  ///< Backlog::label; empty if none grows
+  std::optional<StalledMigration> stalled{};
   /// Shares of the stored data; unknown without a join or leave.
   double moved{kUnknown};
   double ideal_moved{kUnknown};
@@ -76,6 +98,12 @@ struct Observations {
   double allowed_error_rate() const;
   bool has_own_error_bound(std::string_view operation) const;
 };
+
+// These observations in words, as results store them; empty if there is nothing to say.
+std::string data_loss_text(const Observations& seen);
+std::string overload_text(const Observations& seen);
+std::string growing_backlog_text(const Observations& seen);
+std::string stalled_migration_text(const Observations& seen);
 
 /// The checks, the worst first.
 enum class DesignCheck : std::uint8_t {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/metrics/utilization_levels.h"
+
 namespace shardsim {
 
 std::string resolve_metric_pointer(std::string_view metric_name) {
@@ -36,6 +38,11 @@ void add_implied_headline_metrics(Numbers& numbers) {
   };
   copy("/metrics/hotspot/node/mean", kMeanUtilization);
   copy(kImbalanceOfAllNodes, kImbalance);
+  // Results of earlier releases have no demand.
+  copy(kImbalance, kDemandImbalance);
+  if (const auto cpu = numbers.find(kMaxUtilization);
+      cpu != numbers.end() && cpu->second > kSaturated)
+    numbers.try_emplace(kDemandIsCapped, 1);
   copy(kCacheUtilization, kMaxCacheUtilization);
 }
 

@@ -52,6 +52,15 @@ inline constexpr const char* kMeanUtilization = "/metrics/hotspot/serving_nodes/
 inline constexpr const char* kImbalance = "/metrics/hotspot/serving_nodes/max_over_mean";
 inline constexpr const char* kServingNodes = "/metrics/hotspot/serving_nodes/count";
 inline constexpr const char* kImbalanceOfAllNodes = "/metrics/hotspot/node/max_over_mean";
+/// The prefix of a result's `demand`, which tools read like a group of its metrics.
+inline constexpr std::string_view kDemandMetrics = "/metrics/demand/";
+inline bool is_demand_metric(std::string_view metric) { return metric.starts_with(kDemandMetrics); }
+inline constexpr const char* kPeakDemand = "/metrics/demand/peak";
+inline constexpr const char* kMeanCpuDemand = "/metrics/demand/resources/cpu/mean";
+/// The imbalance that users see. It equals kImbalance unless the run is overloaded.
+inline constexpr const char* kDemandImbalance = "/metrics/demand/max_over_mean";
+/// 1 if saturation caps the demand and its imbalance.
+inline constexpr const char* kDemandIsCapped = "/metrics/demand/is_lower_bound";
 inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
 inline constexpr const char* kStaleReads = "/metrics/replication/stale_fraction";
 
@@ -67,6 +76,8 @@ inline constexpr auto kHeadlineLabels =
         {kPeakUtilization, "peak CPU"},
         {kMeanUtilization, "mean CPU"},
         {"/metrics/hotspot/node/mean", "mean CPU"},
+        {kPeakDemand, "demand"},
+        {kDemandImbalance, "imbalance"},
         {kImbalance, "imbalance"},
         {kImbalanceOfAllNodes, "imbalance"},
         {"/metrics/hotspot/node/best", "lower bound"},

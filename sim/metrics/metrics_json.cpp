@@ -7,6 +7,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/metric_sinks.h"
 
@@ -141,6 +142,7 @@ std::vector<MetricName> metric_names() {
   NamesSink sink;
   describe_empty_run(sink);
   describe_storage({}, sink);
+  sink.object("demand", kDemandDescription, [&] { describe_demand({}, sink); });
   return sink.take();
 }
 

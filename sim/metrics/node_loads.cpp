@@ -1,8 +1,10 @@
 #include "sim/metrics/node_loads.h"
 
 #include <algorithm>
+#include <map>
 
 #include "sim/cluster/network.h"
+#include "sim/cluster/system_report.h"
 
 namespace shardsim {
 
@@ -15,6 +17,7 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
     const RecordedNode& node = recorder.node(id);
     n.busy_s.push_back(seconds(Duration{c.busy_ns}));
     n.capacity_s.push_back(recorder.available_core_seconds(id));
+    n.joined.push_back(node.joined);
     n.requests.push_back(static_cast<double>(c.requests));
     const double member = window > 0 ? recorder.node_membership_s(id) / window : 0;
     n.weights.push_back(node.weight * member);
@@ -29,6 +32,36 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
     n.over_capacity_s += recorder.cpu_saturated_s(id);
   }
   return n;
+}
+
+ServingLoads serving_node_loads(const NodeLoads& nodes, const SystemReport& system,
+                                std::span<const NodeId> down) {
+  Time filling_since = kNever;
+  for (const RebalanceOperation& o : system.rebalances) {
+    if (!o.finished) filling_since = std::min(filling_since, o.start);
+  }
+  std::vector<bool> left_out(nodes.busy_s.size());
+  for (const NodeId node : down) left_out[node.value] = true;
+  ServingLoads serving;
+  auto& [busy_s, capacity_s] = serving;
+  const std::uint32_t per_shard = system.nodes_per_shard;
+  const std::vector<std::uint32_t>& listed = system.shard_of_node;
+  std::map<std::uint32_t, std::size_t> index_of_shard;
+  for (std::uint32_t i = 0; i < left_out.size(); ++i) {
+    const Time joined = nodes.joined[i];
+    if (left_out[i] || (joined > kStart && joined >= filling_since)) continue;
+    const std::uint32_t shard = listed.empty() ? i / per_shard : i < listed.size() ? listed[i] : i;
+    const std::size_t at = index_of_shard.try_emplace(shard, busy_s.size()).first->second;
+    if (at == busy_s.size()) {
+      busy_s.push_back(nodes.busy_s[i]);
+      capacity_s.push_back(nodes.capacity_s[i]);
+    } else if (nodes.busy_s[i] * capacity_s[at] > busy_s[at] * nodes.capacity_s[i] ||
+               capacity_s[at] == 0) {
+      busy_s[at] = nodes.busy_s[i];
+      capacity_s[at] = nodes.capacity_s[i];
+    }
+  }
+  return serving;
 }
 
 }  // namespace shardsim

@@ -123,6 +123,12 @@ RunMetrics::RunMetrics(std::string text)
 RunMetrics::RunMetrics(std::string text, Json parsed)
     : std::string(std::move(text)), json_(std::make_shared<Json>(std::move(parsed))) {}
 
+RunMetrics RunMetrics::with_demand(std::string text, std::string_view demand) {
+  Json parsed = Json::parse(text, nullptr, false);
+  if (!demand.empty()) parsed["demand"] = Json::parse(demand, nullptr, false);
+  return {std::move(text), std::move(parsed)};
+}
+
 Numbers RunMetrics::numbers(std::span<const std::string> extra_pointers) const {
   return numeric_metrics_by_pointer(*json_, extra_pointers);
 }

@@ -6,6 +6,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/metrics/metric_path.h"
@@ -36,6 +37,10 @@ class RunMetrics : public std::string {
   explicit RunMetrics(std::string text);
   /// Takes the metrics' JSON text together with its parsed form, so that it is not parsed again.
   RunMetrics(std::string text, nlohmann::ordered_json parsed);
+
+  /// With the JSON text of the run's demand, which json() then has as its member `demand`. It is no
+  /// part of text(), and may be empty.
+  static RunMetrics with_demand(std::string text, std::string_view demand);
 
   const std::string& text() const { return *this; }
   const nlohmann::ordered_json& json() const { return *json_; }

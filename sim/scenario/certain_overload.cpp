@@ -1,16 +1,13 @@
 #include "sim/scenario/certain_overload.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 
 #include "sim/cluster/cluster.h"
-#include "sim/config/readable.h"
 
 namespace shardsim {
 
-std::string overload_of_all_queues(const Cluster& cluster) {
+std::optional<Saturation> overload_of_all_queues(const Cluster& cluster) {
   // Fewer jobs are cheap to simulate, and one burst can fill a few short queues.
   constexpr std::uint64_t kMinJobs = 10'000;
   std::uint64_t slots = 0;
@@ -21,10 +18,11 @@ std::string overload_of_all_queues(const Cluster& cluster) {
     slots += node.setup().queue;
     full += std::min(node.queue_length(), node.setup().queue);
   }
-  return full >= kMinJobs && 2 * full >= slots ? "over half of all queue slots are full" : "";
+  if (full < kMinJobs || 2 * full < slots) return {};
+  return Saturation{Saturation::Sign::full_queues};
 }
 
-std::string excess_of_request_memory(const Cluster& cluster) {
+std::optional<Saturation> excess_of_request_memory(const Cluster& cluster) {
   // Of 599 runs that held, on up to 2,000 nodes, none needed more than 84 MiB.
   constexpr double kMinBytes = 1 << 30;
   constexpr double kBytesPerNode = 1 << 19;
@@ -32,8 +30,7 @@ std::string excess_of_request_memory(const Cluster& cluster) {
   if (static_cast<double>(
           cluster[NodeId{0}].simulation().coroutine_frame_pool().reserved_bytes()) <= limit)
     return {};
-  return fmt::format("requests in flight pile up beyond the simulator's limit of {}",
-                     readable_bytes(limit));
+  return Saturation{.sign = Saturation::Sign::request_memory, .limit_bytes = limit};
 }
 
 }  // namespace shardsim

@@ -35,6 +35,10 @@ Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenar
     return error(R"(must be a metric, < or >, and a bound, such as "p99 < 20ms")");
   std::string metric = resolve_metric_pointer(parts->metric);
   if (parts->metric == kFailedShare || metric == kErrorRate) metric = kChallengeErrors;
+  // A cell that can hold is not overloaded, so its demand is its utilization.
+  if (metric == kDemandImbalance) metric = kImbalance;
+  if (is_demand_metric(metric))
+    return error("a challenge bounds demand by its headroom; set /headroom");
   if (metric == kMaxThroughput)
     return error("a challenge does not measure max throughput; use shardsim capacity");
   const auto name = std::ranges::find_if(declared, [&](const MetricName& m) {

@@ -30,25 +30,11 @@ constexpr Duration kMaxWaitForRequests = std::chrono::seconds{60};
 
 void measure_migrations(const SystemReport& report, Observations& run) {
   for (const RebalanceOperation& operation : report.rebalances) {
-    if (operation.stopped_by) {
-      run.stalled =
-          fmt::format("{}, but node {} is down", operation.cause, operation.stopped_by->value);
-    }
+    if (operation.stopped_by) run.stalled = {operation.cause, operation.stopped_by};
     if (!operation.ideal_fraction) continue;
     run.moved = std::fmax(run.moved, 0) + operation.keys_moved_fraction;
     run.ideal_moved = std::fmax(run.ideal_moved, 0) + *operation.ideal_fraction;
   }
-}
-
-std::string describe_data_loss(const SystemReport& report,
-                               const std::map<std::string, double>& counts) {
-  std::vector<std::string> parts;
-  if (report.replacement && report.replacement->keys_lost_fraction > 0)
-    parts.push_back(readable_percent(report.replacement->keys_lost_fraction) + " of the keys");
-  for (const auto& [label, count] : counts) {
-    if (count > 0) parts.push_back(fmt::format("{}: {:.0f}", label, count));
-  }
-  return fmt::format("{}", fmt::join(parts, "; "));
 }
 
 /// How long the load goes on after the window for the sake of its batch requests.
@@ -145,17 +131,23 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
   add_implied_headline_metrics(numbers_);
   count_losses(system, report);
   losses_["acknowledged writes"] = static_cast<double>(report.acknowledged_writes_lost);
-  run_.seen.loss = describe_data_loss(report, losses_);
+  if (report.replacement) run_.seen.keys_lost = report.replacement->keys_lost_fraction;
+  for (const auto& [label, count] : losses_) {
+    if (count > 0) run_.seen.losses.push_back({label, count});
+  }
   measure_migrations(report, run_.seen);
   // A queued join or leave has no plan by which it could be judged.
   const auto planned = std::ranges::count_if(
       report.rebalances,
       [](const RebalanceOperation& operation) { return operation.ideal_fraction.has_value(); });
-  if (run_.seen.stalled.empty() && !report.queued_rebalances.empty() &&
+  if (!run_.seen.stalled && !report.queued_rebalances.empty() &&
       planned < std::ranges::count_if(scenario_.events, &EventConfig::changes_membership))
-    run_.seen.stalled =
-        report.queued_rebalances.front() + ", but an earlier migration has not ended";
-  if (growth_.can_judge()) raise_peak_utilization(growth_.max_utilizations());
+    run_.seen.stalled = StalledMigration{report.queued_rebalances.front()};
+  if (growth_.can_judge()) {
+    const PerResource<double> utilizations = growth_.max_utilizations();
+    raise_peak_utilization(utilizations);
+    later_peaks_[ResourceKind::consumer] = utilizations[ResourceKind::consumer];
+  }
   run_.seen.read_limits([&](const std::string& metric) {
     const auto found = numbers_.find(metric);
     return found != numbers_.end() ? found->second : kUnknown;
@@ -172,7 +164,7 @@ void ChallengeWatch::raise_peak_utilization(const PerResource<double>& utilizati
       if (const auto found = numbers_.find(r.utilization); found != numbers_.end())
         utilization = found->second;
       // Burst capacity hides a saturated quota from the errors of a short run.
-      if (utilization > 1) run_.seen.overload = r.phrase() + " is saturated";
+      if (utilization > 1) run_.seen.overload = Saturation{.resource = r.kind};
     } else if (r.kind != ResourceKind::consumer) {
       utilization = std::min(utilization, 1.0);  // some work counts when it is queued
     }
@@ -187,11 +179,13 @@ void ChallengeWatch::watch_long_batches() {
   if (now_ > end_of_load_) return;
   const PerResource<double> recent = growth_.recent_max_utilizations(window_);
   raise_peak_utilization(recent);
+  for (const ResourceDescription& r : kResourceKinds)
+    later_peaks_[r.kind] = std::max(later_peaks_[r.kind], recent[r.kind]);
   // Scans yield between pages, so they pile up long before a queue shows it.
   const bool piles_up =
       requests_.open_batches() > std::exchange(open_batches_, requests_.open_batches()) + 1;
-  if (piles_up && std::ranges::max(recent.values) > kSaturated && run_.seen.overload.empty())
-    run_.seen.overload = "batch requests pile up on a saturated node";
+  if (piles_up && std::ranges::max(recent.values) > kSaturated && !run_.seen.overload)
+    run_.seen.overload = Saturation{Saturation::Sign::piling_batches};
   if (has_open_batches()) next_batch_test_ = now_ + window_;
 }
 
@@ -208,11 +202,11 @@ void ChallengeWatch::decide_growth() {
   const PerResource<double> utilizations = growth_.max_utilizations();
   const double cpu = utilizations[ResourceKind::cpu];
   const double core = utilizations[ResourceKind::core];
-  const std::string server = core > cpu ? "core" : "node";
-  if (run_.seen.overload.empty()) run_.seen.overload = growth_.what_saturates(server, kClearGrowth);
+  const ResourceKind server = core > cpu ? ResourceKind::core : ResourceKind::cpu;
+  if (!run_.seen.overload) run_.seen.overload = growth_.what_saturates(server, kClearGrowth);
   if (now_ >= end_of_growth_watch_) {
-    if (run_.seen.overload.empty()) run_.seen.overload = growth_.what_saturates(server);
-    run_.seen.backlog = growth_.which_backlog_grows();
+    if (!run_.seen.overload) run_.seen.overload = growth_.what_saturates(server);
+    run_.seen.growing_backlog = growth_.which_backlog_grows();
   } else if (judge_challenge(measured()).holds()) {
     is_growth_decided_ = std::max(cpu, core) < kNearlySaturated && growth_.what_grows().empty() &&
                          now_ - scenario_.warmup >= min_growth_watch_time(scenario_);
@@ -286,7 +280,8 @@ ChallengeMetrics ChallengeWatch::measured() const {
   count_errors(run, is_overload_certain() || now_ >= end_of_load_ + kMaxWaitForRequests);
   if (is_overload_certain()) {
     // Too few requests have ended for an error rate or a latency.
-    run.seen = {.loss = run_.seen.loss,
+    run.seen = {.keys_lost = run_.seen.keys_lost,
+                .losses = run_.seen.losses,
                 .overload = certain_overload_,
                 .moved = run_.seen.moved,
                 .ideal_moved = run_.seen.ideal_moved,

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -41,11 +42,14 @@ class ChallengeWatch {
                                  : requests_.is_hopeless(kStart + now_, hopeless_error_rate_);
   }
   /// Clients must then stop sending, even before the window.
-  bool is_overload_certain() const { return !certain_overload_.empty(); }
+  bool is_overload_certain() const { return certain_overload_.has_value(); }
   /// `metrics` is the JSON text of the run's other metrics.
   void close_window(const System& system, const SystemReport& report, std::string_view metrics);
   bool needs_extra_time() const;
   ChallengeMetrics measured() const;
+  /// The utilizations that begin after the window's start: those of long batch requests, and of
+  /// consumers that repartitioning has replaced.
+  const PerResource<double>& later_peaks() const { return later_peaks_; }
 
  private:
   void count_losses(const System& system, const SystemReport& report);
@@ -74,7 +78,8 @@ class ChallengeWatch {
   Duration next_batch_test_{Duration::max()};
   std::uint64_t open_batches_{};  ///< at the last test
   double hopeless_error_rate_{};
-  std::string certain_overload_;
+  std::optional<Saturation> certain_overload_;
+  PerResource<double> later_peaks_;
 };
 
 }  // namespace shardsim

@@ -1,6 +1,7 @@
 #include "sim/scenario/demand_run.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "sim/cluster/system_report.h"
@@ -85,26 +86,41 @@ DemandRun::DemandRun(const Scenario& scenario)
 }
 
 DemandRun::DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster,
-                     Duration timeout)
+                     Duration timeout, Faults faults)
     : scenario_(scenario),
       cluster_config_(std::move(cluster)),
       client_config_(scenario.clients),
       cluster_(simulation_, cluster_config_, scenario.seed),
       workload_(&workload),
       end_(kStart + scenario.duration),
+      faults_(faults),
       outcomes_(scenario.operations().size()) {
   client_config_.timeout = timeout;
   start_system(workload);
 }
 
 void DemandRun::start_system(Workload& requests) {
-  system_ = scenario_.system_model().build({simulation_, cluster_, *workload_, scenario_.seed, true,
+  const bool has_faults = faults_ == Faults::of_scenario;
+  system_ = scenario_.system_model().build({simulation_, cluster_, *workload_, scenario_.seed,
+                                            !has_faults || scenario_.has_static_cluster(),
                                             [this] { return build_scenario_workload(scenario_); }});
   client_config_.hedge.cancel = false;
   clients_.emplace(simulation_, *system_, requests, client_config_, scenario_.seed,
-                   static_cast<RequestLog&>(*this));
+                   static_cast<RequestLog&>(*this), nullptr,
+                   has_faults ? scenario_.operations() : std::span<const Operation>{});
   if (source_) age_workload(scenario_, *workload_);
   system_->start();
+  if (!has_faults) return;
+  join_times_.assign(cluster_.size(), kStart);
+  incidents_.emplace(
+      cluster_, *system_,
+      Incidents::Setup{
+          .events = scenario_.events,
+          .faults = scenario_.faults,
+          .seed = scenario_.seed,
+          .joined = [this](NodeId /*node*/) { join_times_.push_back(simulation_.now()); },
+          .nodes_per_shard = scenario_.system_properties().nodes_per_shard});
+  incidents_->start();
 }
 
 DemandRun::~DemandRun() = default;
@@ -132,6 +148,11 @@ bool DemandRun::send_mix(double count) {
   simulation_.run_until(end_);
   cpu_s_ += cpu_seconds() - begun_s;
   return true;
+}
+
+void DemandRun::send_mix_until(Duration time) {
+  pause_after_ = HUGE_VAL;
+  simulation_.run_until(std::min(kStart + time, end_));
 }
 
 double DemandRun::send_class(std::size_t request_class, double count, double max_events) {
@@ -176,7 +197,8 @@ double DemandRun::slowest_latency_s() const {
   return slowest;
 }
 
-void DemandRun::offered(const Request& /*request*/) {
+void DemandRun::offered(const Request& request) {
+  ++outcomes_[request.operation.index()].offered;
   ++sent_;
   ++unfinished_;
   if (source_ && source_->chosen_class) return;
@@ -189,6 +211,7 @@ void DemandRun::finished(const Attempt& last_attempt, const Reply& reply, Time e
   outcomes.timeouts += reply.failure == Failure::timeout ? 1 : 0;
   if (reply.is_success()) {
     ++outcomes.successes;
+    outcomes.partitions_touched += reply.partitions_touched;
     outcomes.success_latency_s += seconds(end - last_attempt.request.intended_start);
   }
   --unfinished_;

@@ -8,6 +8,7 @@
 
 #include "sim/cluster/clients.h"
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/incidents.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
 #include "sim/scenario/rare_requests.h"
@@ -16,15 +17,17 @@
 
 namespace shardsim {
 
-/// The simulation behind every measurement of demand: a cluster without events and faults, which
-/// gets either the workload's mix or requests of chosen classes.
+/// The simulation behind every measurement of demand: a cluster that gets either the workload's mix
+/// or requests of chosen classes.
 class DemandRun final : private RequestLog {
  public:
-  /// An overprovisioned cluster that loses no message, and clients that never time out. A generated
-  /// workload is aged and does not end.
+  /// An overprovisioned cluster without events, faults or lost messages, and clients that never
+  /// time out. A generated workload is aged and does not end.
   explicit DemandRun(const Scenario& scenario);
+  enum class Faults : std::uint8_t { none, of_scenario };
   /// The start of the scenario's own run, on this cluster. It supports only the whole mix.
-  DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster, Duration timeout);
+  DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster, Duration timeout,
+            Faults faults = Faults::none);
   DemandRun(const DemandRun&) = delete;
   DemandRun& operator=(const DemandRun&) = delete;
   ~DemandRun() override;
@@ -33,6 +36,8 @@ class DemandRun final : private RequestLog {
   void start_mix(std::span<const RareClass> omitted_classes);
   /// Continues the mix for this many requests; false once a trace has ended.
   bool send_mix(double count);
+  /// Continues the mix until this time since the start, or its end.
+  void send_mix_until(Duration time);
   bool has_more_requests() const;
   /// When the mix ends at the latest; nullopt if it does not.
   std::optional<Duration> length() const;
@@ -49,18 +54,24 @@ class DemandRun final : private RequestLog {
   double jobs() const;  ///< started on all nodes
   bool has_load_aware_routing() const { return system_->watches_nodes(); }
   SystemReport system_report() const;
+  const Cluster& cluster() const { return cluster_; }
+  const System& system() const { return *system_; }
+  /// By node; only with Faults::of_scenario.
+  const std::vector<Time>& join_times() const { return join_times_; }
   const Workload& workload() const { return *workload_; }
   Duration elapsed() const { return simulation_.now() - kStart; }
   double events() const { return static_cast<double>(simulation_.executed_event_count()); }
   double cpu_s() const { return cpu_s_; }  ///< the host's CPU time in send_mix()
   double sent() const { return sent_; }
   double unfinished() const { return unfinished_; }
-  /// The requests of an operation that have ended.
+  /// The requests of an operation so far.
   struct Outcomes {
+    double offered{};
     double ended{};
     double timeouts{};
     double successes{};
-    double success_latency_s{};  ///< summed
+    double success_latency_s{};   ///< summed
+    double partitions_touched{};  ///< likewise
     double mean_latency_s() const { return successes > 0 ? success_latency_s / successes : 0; }
   };
   std::span<const Outcomes> outcomes() const { return outcomes_; }
@@ -83,6 +94,9 @@ class DemandRun final : private RequestLog {
   std::unique_ptr<RequestSource> source_;  ///< owns workload_; null if the caller does
   Time end_;
   std::unique_ptr<System> system_;
+  Faults faults_{};
+  std::optional<Incidents> incidents_;
+  std::vector<Time> join_times_;
   std::optional<Clients> clients_;
   std::vector<Outcomes> outcomes_;  ///< by operation
   double cpu_s_{};

@@ -136,12 +136,12 @@ bool GrowthWatch::grows_on_node(std::size_t node, double NodeQueue::*level, doub
       min_rise);
 }
 
-std::string GrowthWatch::what_grows(const std::string& server, double min_share) const {
-  const std::string saturated = what_saturates(server, min_share);
-  return saturated.empty() ? which_backlog_grows(min_share) : saturated;
+UnboundedGrowth GrowthWatch::what_grows(ResourceKind server, double min_share) const {
+  if (const auto saturated = what_saturates(server, min_share)) return {.overload = saturated};
+  return {.backlog = which_backlog_grows(min_share)};
 }
 
-std::string GrowthWatch::what_saturates(const std::string& server, double min_share) const {
+std::optional<Saturation> GrowthWatch::what_saturates(ResourceKind server, double min_share) const {
   if (!can_judge()) return {};
   const PerResource<double> utilizations = max_utilizations();
   // Only nodes show their queues. A consumer reports the work that it is offered.
@@ -151,9 +151,9 @@ std::string GrowthWatch::what_saturates(const std::string& server, double min_sh
                          r.kind == ResourceKind::inbound;
     if (has_queue || (streams && is_migrating_)) continue;
     const double limit = r.kind == ResourceKind::consumer ? 1 + min_share : kSaturated;
-    if (utilizations[r.kind] > limit) return r.phrase() + " is saturated";
+    if (utilizations[r.kind] > limit) return Saturation{.resource = r.kind};
   }
-  std::string saturated = "the most loaded " + server + " is saturated";
+  const Saturation saturated{.resource = server};
   if (overflows(min_share)) return saturated;
   for (std::size_t i = 0; i < window_.front().nodes.size(); ++i) {
     const double jobs = window_.back().nodes[i].jobs - window_.front().nodes[i].jobs;
@@ -172,7 +172,7 @@ std::string GrowthWatch::which_backlog_grows(double min_share) const {
   for (std::size_t i = 0; i < from.nodes.size(); ++i) {
     const double jobs = to.nodes[i].jobs - from.nodes[i].jobs;
     if (grows_on_node(i, &NodeQueue::compaction_s, share_of(jobs) * window_s))
-      return "the compaction backlog grows";
+      return "compaction backlog";
   }
   const double requests = to.requests - from.requests;
   for (const auto& named : last_backlogs_) {
@@ -181,7 +181,7 @@ std::string GrowthWatch::which_backlog_grows(double min_share) const {
       return found != look.backlogs.end() ? found->second.value : NAN;
     };
     if (grows(level, share_of(requests) * (named.second.in_seconds ? window_s : requests)))
-      return "the " + named.first + " grows";
+      return named.first;
   }
   return {};
 }

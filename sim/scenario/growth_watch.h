@@ -3,14 +3,23 @@
 #include <cstddef>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/metrics/design_checks.h"
 #include "sim/scenario/backlogs.h"
 #include "sim/scenario/resources.h"
 #include "sim/scenario/run.h"
 
 namespace shardsim {
+
+/// What grows in a run, of which at most one is set.
+struct UnboundedGrowth {
+  std::optional<Saturation> overload{};
+  std::string backlog{};  ///< its label
+  bool empty() const { return !overload && backlog.empty(); }
+};
 
 /// Tests at any time of a run whether a queue or a backlog grows. It judges a window: the measured
 /// time, without the first quarter of a steady run. A level grows if its minimum rises from the
@@ -30,13 +39,12 @@ class GrowthWatch {
   void observe(const RunProgress& progress);
   /// Whether each quarter of the window has observations.
   bool can_judge() const;
-  /// Such as "the index backlog grows"; empty if nothing does. `server` names what serves a node's
-  /// queue. A level must also rise by `min_share` of the work offered. A resource that is never
-  /// idle counts too, if its queue is not observed, or turns away more than that share in the
-  /// window's second half.
-  std::string what_grows(const std::string& server = "node", double min_share = 0) const;
+  /// `server` is what serves a node's queue: its CPU or a core. A level must also rise by
+  /// `min_share` of the work offered. A resource that is never idle counts too, if its queue is not
+  /// observed, or turns away more than that share in the window's second half.
+  UnboundedGrowth what_grows(ResourceKind server = ResourceKind::cpu, double min_share = 0) const;
   /// The two parts of what_grows().
-  std::string what_saturates(const std::string& server, double min_share = 0) const;
+  std::optional<Saturation> what_saturates(ResourceKind server, double min_share = 0) const;
   std::string which_backlog_grows(double min_share = 0) const;
   /// That of the most loaded instance of each resource in the window; 0 for quotas.
   PerResource<double> max_utilizations() const;

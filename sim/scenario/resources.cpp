@@ -40,6 +40,33 @@ ClusterConfig overprovisioned_cluster_config(ClusterConfig config) {
   return config;
 }
 
+ClusterConfig ample_cluster_config(const ClusterConfig& real) {
+  ClusterConfig config = overprovisioned_cluster_config(real);
+  config.routers.count = real.routers.count;
+  config.routers.cores *= config.node.contention.overprovisioning;
+  return config;
+}
+
+ResourceTimes streaming_times_of(const Cluster& cluster, const ClusterConfig& real) {
+  ResourceTimes times;
+  const double overprovisioning = cluster.config().node.contention.overprovisioning;
+  const auto ns = [](Duration time) { return static_cast<double>(time.count()); };
+  for (std::uint32_t i = 0; i < cluster.size(); ++i) {
+    const Node& node = cluster[NodeId{i}];
+    const StreamingWork& work = node.streaming();
+    times[ResourceKind::cpu].push_back(ns(node.executed_streaming_time()) * overprovisioning /
+                                       node.setup().servers);
+    for (std::size_t core = 0; core < node.core_busy_times().size(); ++core)
+      times[ResourceKind::core].push_back(core < work.cores.size() ? ns(work.cores[core]) : 0);
+    times[ResourceKind::disk].push_back(ns(work.disk) / real.node.storage.places);
+    times[ResourceKind::outbound].push_back(
+        ns(transmission_time(work.sent, real.network.bandwidth)));
+    times[ResourceKind::inbound].push_back(
+        ns(transmission_time(work.received, real.network.bandwidth)));
+  }
+  return times;
+}
+
 ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const ClusterConfig& real,
                             const std::vector<bool>& counted_nodes) {
   ResourceTimes busy;

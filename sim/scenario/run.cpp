@@ -29,8 +29,11 @@
 #include "sim/metrics/recorder.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/challenge_watch.h"
+#include "sim/scenario/demand_meter.h"
+#include "sim/scenario/excess_demand.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/rare_requests.h"
+#include "sim/scenario/run_demand.h"
 #include "sim/scenario/run_observer.h"
 #include "sim/scenario/sampler.h"
 #include "sim/scenario/stopping_rule.h"
@@ -129,6 +132,7 @@ class ScenarioRun {
       clients_.start(challenge_ ? challenge_->end_of_load() : end_);
     }
     tick_recorder_periodically();
+    demand_.begin();
     if (scenario_.warmup > Duration{0}) end_warmup();
     simulate_until_end();
     record_departures();
@@ -149,6 +153,8 @@ class ScenarioRun {
       options_.observer->ended(components_for_observer(), result.metrics);
     return result;
   }
+
+  const ServedDemand& served() const { return served_; }
 
   /// The largest relative sampling error; 0 if the run is not sampled.
   double max_sampling_error() const { return sampler_ ? sampler_->max_relative_error() : 0; }
@@ -302,6 +308,7 @@ class ScenarioRun {
     cluster_.counters().end_warmup();
     if (sampler_) sampler_->begin_measurement();
     clients_before_ = clients_.counters();
+    demand_.begin();
   }
 
   void write_metrics_to(RunResult& result) {
@@ -363,7 +370,11 @@ class ScenarioRun {
     JsonSink metrics;
     describe_metrics(input, metrics);
     if (options_.tables) result.tables = metric_tables(input);
-    if (challenge_) finish_challenge(input.system, metrics);
+    served_ = served_demand(scenario_, input, demand_);
+    if (challenge_) {
+      finish_challenge(input.system, metrics);
+      add_challenge_to_demand(*challenge_, served_);
+    }
     result.metrics = metrics.take();
   }
 
@@ -429,12 +440,28 @@ class ScenarioRun {
   Incidents incidents_;
   Autoscaler autoscaler_;
   Clients clients_;
+  DemandMeter demand_{cluster_, *system_, scenario_.cluster};
+  ServedDemand served_;
   std::optional<Sampler> sampler_{};  ///< set only for a sampled run
 };
 
 }  // namespace
 
 namespace {
+
+void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand served,
+                   const RunOptions& options) {
+  OverloadedRun run{static_cast<double>(result.events), !result.sampling.empty()};
+  if (options.progress) {
+    run.poll = [&] {
+      options.progress({.simulated = scenario.duration,
+                        .duration = scenario.duration,
+                        .requests = result.requests});
+    };
+  }
+  result.demand =
+      demand_json(scenario, std::move(served), options.measures_excess_demand ? &run : nullptr);
+}
 
 RunResult run_lab_study(const Scenario& scenario, const RunOptions& options) {
   const auto begun = std::chrono::steady_clock::now();
@@ -559,8 +586,11 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       };
     }
     for (;;) {
-      ScenarioRun run{scenario, pass_options, std::move(workload), plan};
-      RunResult result = run.execute();
+      auto run = std::make_unique<ScenarioRun>(scenario, pass_options, std::move(workload), plan);
+      RunResult result = run->execute();
+      ServedDemand served = run->served();
+      const double sampling_error = run->max_sampling_error();
+      run.reset();  // an overloaded run holds much memory
       const auto pass_events = static_cast<double>(result.events);
       events += pass_events;
       requests += result.requests;
@@ -570,9 +600,12 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       const double left = std::max(0.0, plan.most_events - events);
       const std::size_t more =
           options.observer == nullptr
-              ? sample_count_for_rerun(plan, run.max_sampling_error(), left / pass_events)
+              ? sample_count_for_rerun(plan, sampling_error, left / pass_events)
               : 0;
-      if (more == 0) return result;
+      if (more == 0) {
+        add_demand_to(result, scenario, std::move(served), options);
+        return result;
+      }
       workload = build_scenario_workload(scenario);
       plan = plan_samples(scenario, *workload, whole, more);
       expected_events = events + estimated_events_in_samples(*workload, whole, plan);

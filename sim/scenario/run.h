@@ -71,6 +71,9 @@ struct RunOptions {
   bool aged_workload{false};
   const RareRequests* rare_requests{};  ///< internal, for load tests; may be null
   StoppingRule* stopping_rule{};        ///< likewise
+  /// Whether an overloaded run is repeated with ample capacity. If not, its demand is a lower
+  /// bound.
+  bool measures_excess_demand{false};
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
@@ -95,6 +98,9 @@ struct RunResult {
   /// For a sampled run, as JSON: the number of samples and, per metric, the relative half-width of
   /// its 95% confidence interval (null if it can't be estimated). Empty for other runs.
   std::string sampling{};
+  /// What the load needs of each resource, as JSON; empty for a study. It may rest on a second run,
+  /// and so is no part of `metrics`.
+  std::string demand{};
 };
 
 /// Builds the workload of a scenario that simulates a system.

@@ -11,6 +11,7 @@
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
 #include "sim/config/text.h"
+#include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/scenario/run.h"
 
@@ -71,6 +72,33 @@ std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemRepo
     if (fullest.limit > 0) usage.push_back(fullest);
   }
   return usage;
+}
+
+void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, Demand& demand) {
+  constexpr double kSecondsPerDay = 86'400;
+  for (const LimitUse& fullest : space_usage(cluster, report)) {
+    double needed = 0;
+    double available = 0;
+    for (std::size_t node = 0; node < report.storage_bytes.size(); ++node) {
+      const auto space =
+          static_cast<double>(available_space_of(node, fullest.which, cluster).count);
+      if (space == 0 || needed_space_of(node, report) == 0) continue;
+      needed += report.storage_bytes[node];
+      available += space;
+      if (node >= report.added_bytes_per_s.size() || report.added_bytes_per_s[node] == 0) continue;
+      const double for_history =
+          std::max(space - report.storage_bytes[node] + report.history_bytes[node], 0.0);
+      demand.history_days = std::fmin(
+          demand.history_days, for_history / report.added_bytes_per_s[node] / kSecondsPerDay);
+    }
+    const bool is_disk = fullest.which == Limit::disk_size;
+    demand.resources[is_disk ? ResourceKind::disk_space : ResourceKind::memory_space] = {
+        .max = fullest.usage(),
+        .mean = ratio(needed, available),
+        .without_streaming = fullest.usage()};
+  }
+  for (const double per_s : report.added_bytes_per_s)
+    demand.added_bytes_per_day = std::fmax(demand.added_bytes_per_day, 0) + per_s * kSecondsPerDay;
 }
 
 double initial_fullest_node_bytes(const Scenario& scenario) {

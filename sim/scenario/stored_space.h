@@ -12,6 +12,7 @@ namespace shardsim {
 
 struct ClusterConfig;
 class Scenario;
+struct Demand;
 struct SystemReport;
 
 /// Whether a disk's size, or the memory of an in-memory database, limits the data of some node.
@@ -22,6 +23,9 @@ double fullest_node_bytes(const SystemReport& report);
 
 /// For each of these limits, the node that uses the largest share of it.
 std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemReport& report);
+
+/// Sets the demand on disk space and memory, and the growth of the stored data.
+void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, Demand& demand);
 
 /// Builds the system to find the most data on any node at its start.
 double initial_fullest_node_bytes(const Scenario& scenario);

@@ -261,8 +261,13 @@ Process Scans::run_subrequest(ReplicaRequest request, ReplicaScan work, ScanRef 
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   ++shards_.work_counters().scan_parts;
-  Duration demand =
-      draw_total_service_time(work.seeks, work.is_point_read ? costs_.get : costs_.scan, request);
+  Duration demand{};
+  if (work.known_cost < Duration{0}) [[likely]] {
+    demand =
+        draw_total_service_time(work.seeks, work.is_point_read ? costs_.get : costs_.scan, request);
+  } else {
+    cluster_.work()[request.context.origin].replica_reads += work.seeks;
+  }
   std::uint64_t rows_bits = service_time_random_bits(request, DrawFor::scanned_row);
   // A SQL server runs a process per session, so a long statement does not hold up short ones.
   std::int64_t slices_left =
@@ -273,11 +278,13 @@ Process Scans::run_subrequest(ReplicaRequest request, ReplicaScan work, ScanRef 
     if (work.known_cost >= Duration{0}) [[unlikely]] {
       // Only disk reads need pages.
       if (!stores_) page = left;
-      demand = work.known_cost / (slices_left + 1);
+      demand = charge(request, ServiceCost::statements, work.known_cost / (slices_left + 1));
       work.known_cost -= demand;
     } else {
-      if (!work.is_point_read) demand += costs_.scan_row.draw_sum(page, rows_bits);
-      demand += costs_.read_time_for_size(request.size) * static_cast<std::int64_t>(page);
+      if (!work.is_point_read)
+        demand += charge(request, ServiceCost::scan_row, costs_.scan_row.draw_sum(page, rows_bits));
+      demand += charge(request, ServiceCost::read_kib,
+                       costs_.read_time_for_size(request.size) * static_cast<std::int64_t>(page));
     }
     Node::Job job = cluster_[request.to].serve(demand, &request.context);
     job.pin_to_core(work.core);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <numeric>
 #include <utility>
 
 #include "models/store/access/access_work.h"
@@ -10,6 +11,7 @@
 #include "models/store/shards/migrations.h"
 #include "sim/cluster/run_history.h"
 #include "sim/cluster/system_report.h"
+#include "sim/cluster/workload.h"
 
 namespace shardsim {
 
@@ -185,6 +187,28 @@ std::vector<std::uint64_t> Table::request_counts_by_partition() const {
   return requests;
 }
 
+namespace {
+
+/// Each node grows by its share of the table's `stored` bytes.
+void report_growth(const std::vector<double>& stored, double added_bytes_per_s,
+                   SystemReport& report) {
+  const double total = std::accumulate(stored.begin(), stored.end(), 0.0);
+  if (!(total > 0 && added_bytes_per_s > 0)) return;
+  report.history_bytes.resize(stored.size());
+  report.added_bytes_per_s.resize(stored.size());
+  for (std::size_t i = 0; i < stored.size(); ++i) {
+    report.history_bytes[i] += stored[i];
+    report.added_bytes_per_s[i] += added_bytes_per_s * stored[i] / total;
+  }
+}
+
+}  // namespace
+
+void Table::accumulate(const Workload& workload, double bytes_per_insert) {
+  const std::vector<double> rates = workload.history().per_s;
+  added_bytes_per_s_ = rates.empty() ? 0 : rates.front() * bytes_per_insert;
+}
+
 void Table::report(SystemReport& report) const {
   const ConsistencyCounters& c = replication_->consistency_counters();
   report.reads += c.reads;
@@ -218,6 +242,7 @@ void Table::report(SystemReport& report) const {
       report.wants_storage ? shards_.storage_bytes() : std::vector<double>{};
   report.storage_bytes.resize(stored.size());
   for (std::size_t i = 0; i < stored.size(); ++i) report.storage_bytes[i] += stored[i];
+  report_growth(stored, added_bytes_per_s_ * replication.replicas, report);
   if (report.wants_storage && report.wants_planned_storage) {
     const std::vector<double> planned =
         shards_.rebalancer().is_migrating() ? shards_.planned_storage_bytes() : stored;

@@ -21,6 +21,8 @@
 
 namespace shardsim {
 
+class Workload;
+
 /// A partitioned and replicated table. A system reads and writes its records through tables.
 ///
 /// Operations are tasks that run at a request's coordinator. Each has independent random draws, so
@@ -125,6 +127,10 @@ class Table : public CountedByCluster {
 
   NodeId leader_of(const Key& key) { return replication_->leader_of(key); }
   bool covers_all_partitions() { return replication_->covers_all_partitions(); }
+
+  /// Declares that each insert of the workload's history, its first operation, adds these bytes to
+  /// each replica.
+  void accumulate(const Workload& workload, double bytes_per_insert);
 
   /// Lets the table grow by the new records that this operation writes. Call at most once.
   void count_inserts_of(OperationId operation);
@@ -282,6 +288,7 @@ class Table : public CountedByCluster {
   std::unique_ptr<PartitionKeySampler> key_sampler_;
   std::uint32_t until_key_sample_{UINT32_MAX};  ///< accesses until the next sample
   std::uint32_t number_;
+  double added_bytes_per_s_{};  ///< without replicas
   KeyScheme key_scheme_;
   ScanTotals scan_totals_{};
   std::uint64_t full_scan_count_{};

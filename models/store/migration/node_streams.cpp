@@ -36,7 +36,9 @@ Task<bool> NodeStreams::run_chunk_job(NodeId node, Duration cpu_time, Bytes size
   Permits& slots =
       chunk_slots_.try_emplace(node, simulation(), worker.setup().servers).first->second;
   co_await slots.take();
-  Node::Job job = worker.serve(cpu_time);
+  Node::Job job =
+      worker.serve(cluster_.work().charge(kStreamingWork, ServiceCost::stream, cpu_time));
+  job.mark_as_streaming();
   if (NodeStorage* storage = worker.storage()) storage->add_sequential_io(job, size, true);
   const bool served = co_await job;
   slots.give_back();

@@ -436,6 +436,8 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
   const Contents sent = read_chunk(flow, chunk);
   (*streams_)[chunk.sender].sent += flow.chunk;
   (*streams_)[to].received += flow.chunk;
+  cluster[chunk.sender].streaming().sent += flow.chunk;
+  cluster[to].streaming().received += flow.chunk;
   for (const NodeId node : {chunk.sender, to}) {
     cluster.waits().record_migration_work(
         node, WaitCause::network_interface,

@@ -79,7 +79,7 @@ struct Write {
 /// Derives an attempt for background work from `attempt`: no deadline, circuit breakers or nodes to
 /// avoid.
 inline Attempt background_attempt_of(Attempt attempt) {
-  attempt.context = {.traced = attempt.context.traced};
+  attempt.context = {.origin = attempt.context.origin, .traced = attempt.context.traced};
   attempt.avoid = kNoNode;
   attempt.failed = kNoNode;
   attempt.breakers = nullptr;

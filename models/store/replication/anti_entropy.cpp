@@ -137,7 +137,8 @@ Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows,
     const Duration all =
         draw_service_time(costs_.scan, request, DrawFor::exchange) +
         draw_total_service_time(now, costs_.scan_row, request, DrawFor::hashed_row) +
-        costs_.read_time_for_size(shards_.record_size()) * static_cast<std::int64_t>(now);
+        charge(request, ServiceCost::read_kib,
+               costs_.read_time_for_size(shards_.record_size()) * static_cast<std::int64_t>(now));
     Node::Job job = cluster_[node].serve(all);
     add_sequential_io(job, node,
                       Bytes{shards_.record_size().count * static_cast<std::int64_t>(now)});

@@ -81,9 +81,7 @@ Process HintedHandoff::write_to_fallback(ReplicaRequest request, NodeId target, 
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_ignoring_queue_limit(
-      draw_service_time(costs_.put, request, DrawFor::hint) +
-          costs_.write_time_for_size(request.size),
-      &request.context);
+      draw_write_time(request, DrawFor::hint), &request.context);
   pin_to_owning_core(job, request.to, request.record);
   add_write_io(job, request);
   co_await job;
@@ -195,8 +193,8 @@ Task<Bytes> HintedHandoff::send_hint_batch(NodeId holder, NodeId target) {
     if (batch.size() == kMaxHintsPerBatch || size.count >= kMaxHintBatchBytes) break;
     ReplicaRequest one = request;
     one.draws.replica = static_cast<std::uint16_t>(batch.size());
-    writing += draw_service_time(costs_.put, one, DrawFor::hints_written) +
-               costs_.write_time_for_size(hint.value);
+    one.size = hint.value;
+    writing += draw_write_time(one, DrawFor::hints_written);
     size += hint.value;
     batch.push_back(hint);
   }

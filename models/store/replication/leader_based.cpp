@@ -205,11 +205,8 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       reply.parts.lock += lock.acquisition_delay();
     }
     cluster_[here].count_request();
-    const Duration by_size =
-        is_write ? costs_.write_time_for_size(size) : costs_.read_time_for_size(size);
     Node::Job job = cluster_[here].serve(
-        draw_service_time(is_write ? costs_.put : costs_.get, request) + by_size,
-        &coordinated.context());
+        is_write ? draw_write_time(request) : draw_read_time(request), &coordinated.context());
     pin_to_owning_core(job, here, route.key);
     if (!is_write) add_read_io(job, request, route.key);
     co_await job;
@@ -434,9 +431,7 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
     cluster_[here].count_request();
     ReplicaRequest request = request_to_replica(coordinated, size);
     request.draws.replica = random_draw_index(0, group.replicas, here);
-    Node::Job job = cluster_[here].serve(
-        draw_service_time(costs_.get, request) + costs_.read_time_for_size(size),
-        &coordinated.context());
+    Node::Job job = cluster_[here].serve(draw_read_time(request), &coordinated.context());
     pin_to_owning_core(job, here, route.key);
     if (stores_) [[unlikely]]
       add_storage_read(job, here, route.key.hash, size);

@@ -119,15 +119,16 @@ Task<bool> LeaderBased::transfer_catch_up_data(NodeId from, NodeId to, Bytes siz
   const RandomBits at_target = transfer_random_.bits({.request = transfers_, .replica = 1});
   const auto kib = static_cast<std::uint64_t>((size.count + 1023) / 1024);
   if (kib > 0) {
-    Node::Job read = cluster_[from].serve_ignoring_queue_limit(costs_.stream.draw_sum(kib, bits.b));
+    Node::Job read = cluster_[from].serve_ignoring_queue_limit(cluster_.work().charge(
+        kBackgroundWork, ServiceCost::stream, costs_.stream.draw_sum(kib, bits.b)));
     add_sequential_io(read, from, size);
     if (const bool served = co_await read; !served) co_return false;
     shards_.work_counters().unplaced += read.service_time();
   }
   const bool there = co_await network_.send(from, to, size + kHeader, bits.a);
   if (!there || kib == 0) co_return there;
-  Node::Job taken =
-      cluster_[to].serve_ignoring_queue_limit(costs_.stream.draw_sum(kib, at_target.b));
+  Node::Job taken = cluster_[to].serve_ignoring_queue_limit(cluster_.work().charge(
+      kBackgroundWork, ServiceCost::stream, costs_.stream.draw_sum(kib, at_target.b)));
   add_sequential_io(taken, to, size, true);
   if (const bool served = co_await taken; !served) co_return false;
   shards_.work_counters().unplaced += taken.service_time();

@@ -21,7 +21,8 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
   Versions& versions = shards_.versions();
   request.record = versions.find_or_add(key);
   // Replication continues even if the client times out, so it has no deadline.
-  request.context = {.priority = Priority::write,
+  request.context = {.origin = request.context.origin,
+                     .priority = Priority::write,
                      .traced = request.context.traced,
                      .waits = request.context.waits};
   constexpr unsigned kTermShift = 34;  // the term fills the high bits, so a later term orders last
@@ -118,9 +119,8 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
     co_return;
   }
   cluster_[request.to].count_request();
-  Node::Job job = cluster_[request.to].serve_ignoring_queue_limit(
-      draw_service_time(costs_.put, request) + costs_.write_time_for_size(request.size),
-      &request.context);
+  Node::Job job =
+      cluster_[request.to].serve_ignoring_queue_limit(draw_write_time(request), &request.context);
   pin_to_owning_core(job, request.to, key);
   add_write_io(job, request);
   co_await job;

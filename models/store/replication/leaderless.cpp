@@ -177,9 +177,7 @@ Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::B
     co_return;
   }
   cluster_[request.to].count_request();
-  Node::Job job = cluster_[request.to].serve(
-      draw_service_time(costs_.get, request) + costs_.read_time_for_size(request.size),
-      &request.context);
+  Node::Job job = cluster_[request.to].serve(draw_read_time(request), &request.context);
   pin_to_owning_core(job, request.to, key);
   add_read_io(job, request, key);
   if (request.to == request.from) job.prefetch_on_completion(quorum.waiter());
@@ -303,9 +301,8 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
   if (const bool arrived = co_await hop; !arrived)
     co_return schedule_hint_for_missed_write(request, version, sent);
   cluster_[request.to].count_request();
-  Node::Job job = cluster_[request.to].serve_ignoring_queue_limit(
-      draw_service_time(costs_.put, request) + costs_.write_time_for_size(request.size),
-      &request.context);
+  Node::Job job =
+      cluster_[request.to].serve_ignoring_queue_limit(draw_write_time(request), &request.context);
   pin_to_owning_core(job, request.to, request.record);
   add_write_io(job, request);
   co_await job;
@@ -385,7 +382,7 @@ Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version ver
   const ReplicaSet replicas = shards_.route(key).replicas;
   if (!replicas.contains(target) || !handoff_.should_store_hint(target)) co_return;
   if (!handoff_.find_fallback(request.from, key, replicas, 0, request.to)) co_return;
-  request.context = {};  // the client's deadline has passed
+  request.context = {.origin = request.context.origin};  // the client's deadline has passed
   handoff_.write_to_fallback(request, target, version, {});
 }
 

@@ -98,8 +98,7 @@ Process ReadRepair::write_newest_version(ReplicaRequest request, Key key, Versio
   Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Node::Job job = cluster_[request.to].serve_ignoring_queue_limit(
-      draw_service_time(costs_.put, request, DrawFor::read_repair) +
-      costs_.write_time_for_size(request.size));
+      draw_write_time(request, DrawFor::read_repair));
   pin_to_owning_core(job, request.to, key);
   if (stores_) add_storage_write(job, request.to, shards_.versions().find(key), request.size);
   co_await job;

@@ -191,17 +191,38 @@ class ReplicaWork : public CountedByCluster {
                              DrawFor purpose = DrawFor::operation) const {
     return draw_total_service_time(request.records, distribution, request, purpose);
   }
-  /// Draws the service time of `operation_count` lookups, rows or KiB, each sampled independently.
+  /// Draws the service time of `operation_count` lookups, rows or KiB, each sampled independently,
+  /// and charges it to the request's origin.
   Duration draw_total_service_time(std::uint64_t operation_count, const Durations& distribution,
                                    const ReplicaRequest& request,
                                    DrawFor purpose = DrawFor::operation) const {
+    OfferedWork& offered = cluster_.work()[request.context.origin];
+    if (&distribution == &costs_.put) offered.replica_writes += operation_count;
+    if (&distribution == &costs_.get || &distribution == &costs_.scan)
+      offered.replica_reads += operation_count;
     const std::uint64_t bits = service_time_random_bits(request, purpose);
+    const ServiceCost cost = costs_.cost_of(distribution);
     if (operation_count == 1) [[likely]]
-      return distribution.draw(bits);
+      return charge(request, cost, distribution.draw(bits));
     const Durations& further = costs_.time_per_additional_record(distribution);
     if (&further == &distribution || operation_count == 0)
-      return distribution.draw_sum(operation_count, bits);
-    return distribution.draw(bits) + further.draw_sum(operation_count - 1, mix64(bits, 1));
+      return charge(request, cost, distribution.draw_sum(operation_count, bits));
+    return charge(request, cost, distribution.draw(bits)) +
+           charge(request, costs_.cost_of(further),
+                  further.draw_sum(operation_count - 1, mix64(bits, 1)));
+  }
+  /// The service time to read or write the request's records, with the cost of their size.
+  Duration draw_read_time(const ReplicaRequest& request) const {
+    return draw_service_time(costs_.get, request) +
+           charge(request, ServiceCost::read_kib, costs_.read_time_for_size(request.size));
+  }
+  Duration draw_write_time(const ReplicaRequest& request,
+                           DrawFor purpose = DrawFor::operation) const {
+    return draw_service_time(costs_.put, request, purpose) +
+           charge(request, ServiceCost::write_kib, costs_.write_time_for_size(request.size));
+  }
+  Duration charge(const ReplicaRequest& request, ServiceCost cost, Duration time) const {
+    return cluster_.work().charge(request.context.origin, cost, time);
   }
   std::uint64_t service_time_random_bits(const ReplicaRequest& request, DrawFor purpose) const {
     return service_.bits(random_draw_key_for(request.draws, purpose)).a;

@@ -97,8 +97,7 @@ Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_ow
                                              &request.context);
       !ok)
     co_return false;
-  const Duration demand = draw_service_time(costs_.put, request, DrawFor::pass_on) +
-                          costs_.write_time_for_size(request.size);
+  const Duration demand = draw_write_time(request, DrawFor::pass_on);
   Node::Job job = cluster_[new_owner].serve_ignoring_queue_limit(demand, &request.context);
   pin_to_owning_core(job, new_owner, request.record);
   if (stores_) add_storage_write(job, new_owner, request.record, request.size);

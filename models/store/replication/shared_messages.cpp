@@ -113,7 +113,8 @@ Process SharedMessages::transmit_batch(Message** created) {
   node.count_request();
   const Duration demand =
       draw_service_time(*message.cost, request) +
-      (writes ? costs_.write_time_for_size(request.size) : costs_.read_time_for_size(request.size));
+      (writes ? charge(request, ServiceCost::write_kib, costs_.write_time_for_size(request.size))
+              : charge(request, ServiceCost::read_kib, costs_.read_time_for_size(request.size)));
   Node::Job job = message.replicates ? node.serve_ignoring_queue_limit(demand, &request.context)
                                      : node.serve(demand, &request.context);
   job.pin_to_core(message.core);

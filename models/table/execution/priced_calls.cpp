@@ -135,6 +135,8 @@ void CallExecutor::add_jobs_of_write(const Attempt& attempt, const PreparedCall&
 
 Process CallExecutor::run_job(CoordinatedRequest coordinated, NodeId node, Duration cpu_time,
                               Join<Reply>::Branch done) {
+  if (is_data_node(node))
+    cluster_.work().charge(coordinated.context().origin, ServiceCost::statements, cpu_time);
   Node::Job job = cluster_[node].serve_ignoring_queue_limit(cpu_time, &coordinated.context());
   co_await job;
   Reply reply{.failure = job.sends_no_reply() ? Failure::timeout

@@ -227,22 +227,21 @@ bool is_better_at_no_higher_cost(const RemedyTrial& a, const RemedyTrial& b) {
 }
 
 /// The objective where no SLO is given. `first` is the run of the unchanged config.
-std::vector<Expectation> default_slo_for_goal(AdviceGoal goal, const MetricValues& first) {
-  constexpr double kSafeUtilization = 0.7;
+std::vector<Expectation> default_slo_for_goal(AdviceGoal goal, const MetricValues& first,
+                                              double headroom) {
+  const double max_demand = 1 - headroom;
   std::vector<Expectation> all{{.metric = kFailedShare, .at_most = kUsualFailures}};
-  if (goal == AdviceGoal::utilization) {
-    all.push_back({.metric = kMaxUtilization, .at_most = kSafeUtilization});
-    for (const char* limit :
-         {kMaxConsumerUtilization, kMaxCoreUtilization, kMaxLockUtilization, kRouterUtilization,
-          kMaxCacheUtilization, kCacheInterfaceUtilization}) {
-      if (first[limit] > 0) all.push_back({.metric = limit, .at_most = kSafeUtilization});
-    }
-  } else if (goal == AdviceGoal::throughput) {
+  // Max throughput covers every resource but space.
+  const bool lacks_space = description_of(first.needs().highest().resource).is_space() &&
+                           !first.needs().has_headroom(headroom);
+  if (goal == AdviceGoal::utilization || (goal == AdviceGoal::max_throughput && lacks_space))
+    all.push_back({.metric = kPeakDemand, .at_most = max_demand});
+  if (goal == AdviceGoal::throughput) {
     const double needed = first.value_or(kGoodput, 0) * throughput_bottleneck(first).busy;
-    all.push_back({.metric = kGoodput, .at_least = needed / kSafeUtilization});
-  } else {
+    all.push_back({.metric = kGoodput, .at_least = needed / max_demand});
+  } else if (goal == AdviceGoal::max_throughput) {
     all.push_back(
-        {.metric = kMaxThroughput, .at_least = first.value_or(kOfferedRate, 0) / kSafeUtilization});
+        {.metric = kMaxThroughput, .at_least = first.value_or(kOfferedRate, 0) / max_demand});
   }
   return all;
 }
@@ -267,7 +266,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
     const Observations unmeasured{.bounds = read_challenge_bounds(*config.first, ignored)};
     advice.objective.push_back(
         {.metric = kChallengeErrors, .at_most = unmeasured.allowed_error_rate()});
-    advice.objective.push_back({.metric = kChallengePeak, .at_most = 1 - config.notes.headroom});
+    advice.objective.push_back({.metric = kPeakDemand, .at_most = 1 - config.notes.headroom});
   }
   advice.carries = advice.objective.empty();
   advice.goal = !advice.carries                     ? AdviceGoal::slo
@@ -280,14 +279,20 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   std::optional<RunMetrics> metrics;
   const auto run_first = [&](RunOptions run) {
     run.chance = std::ranges::any_of(names, is_random_baseline_metric);
+    run.measures_excess_demand =
+        advice.goal == AdviceGoal::utilization || std::ranges::any_of(names, is_demand_metric);
     const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
-    RunRecord record{.seed = config.points.front().seed,
-                     .status = RunStatus::ok,
-                     .metrics = MetricValues{metrics.emplace(result.metrics), names},
-                     .requests = static_cast<double>(result.requests),
-                     .events = static_cast<double>(result.events)};
-    if (judge_challenge_run(record).is_streaming) advice.objective.pop_back();  // the headroom
-    if (advice.carries) advice.objective = default_slo_for_goal(advice.goal, record.metrics);
+    RunRecord record{
+        .seed = config.points.front().seed,
+        .status = RunStatus::ok,
+        .metrics =
+            MetricValues{metrics.emplace(RunMetrics::with_demand(result.metrics, result.demand)),
+                         names},
+        .requests = static_cast<double>(result.requests),
+        .events = static_cast<double>(result.events)};
+
+    if (advice.carries)
+      advice.objective = default_slo_for_goal(advice.goal, record.metrics, config.notes.headroom);
     criteria.complete_run("", config, 0, run, record);
     return record;
   };

@@ -80,7 +80,7 @@ enum class AdviceEnd : std::uint8_t {
 /// What trials are judged by. Without an SLO it is max throughput in a steady state,
 /// the max utilization of CPUs and log consumers where there is no steady state, and throughput in
 /// a closed loop. The objective is then an error rate below 0.1%, followed by bounds on those
-/// metrics for 30% headroom.
+/// metrics for the config's headroom.
 enum class AdviceGoal : std::uint8_t { slo, max_throughput, utilization, throughput };
 
 /// A candidate change that could not be tried.

@@ -12,6 +12,7 @@
 #include "sim/tools/assessment/uneven_domains_warning.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/scorecard/wording/cell_details.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
@@ -110,7 +111,7 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   for (const MetricName& m : background_work_metrics())
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
-  all.emplace_back(kMeanStoredBytes);
+  all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kDemandImbalance, kDemandIsCapped});
   for (const TimedMove& move : kTimedMoves) {
     for (const char* member : {"time_s", "estimated", "throttle_bytes", "at_receiver"})
       all.push_back(move.metric(member));
@@ -118,6 +119,7 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));
+    std::ranges::move(demand_detail_metrics(*config.first), std::back_inserter(all));
   }
   if (!criteria.rank_by.empty()) {
     const std::string ranked =

@@ -45,6 +45,8 @@ std::vector<std::string> default_comparison_metrics(const Ranking& ranking) {
     return is_distinct_peak(p.mean(kPeakUtilization), p.mean(kMaxUtilization));
   };
   if (std::ranges::any_of(ranking.points, has_peak)) all.emplace_back(kPeakUtilization);
+  const auto is_overloaded = [](const PointRuns& p) { return p.mean(kPeakDemand) > 1; };
+  if (std::ranges::any_of(ranking.points, is_overloaded)) all.emplace_back(kPeakDemand);
   all.insert(all.end(), {kMaxLockUtilization, kMaxCoreUtilization, kMaxUtilization, kImbalance});
   const std::vector<std::string> operations = operations_by_frequency(ranking);
   for (const std::string& operation : operations) {
@@ -181,10 +183,15 @@ std::vector<TableCell> metric_column_cells(const Ranking& ranking, const std::st
     std::ranges::fill(letters, "");
   }
   std::vector<TableCell> cells;
+  const bool is_imbalance =
+      metric == kDemandImbalance || metric == kImbalance || metric == kImbalanceOfAllNodes;
   for (std::size_t i = 0; i < series.size(); ++i) {
+    const bool is_capped =
+        is_imbalance &&
+        std::ranges::any_of(ranking.points[i].runs, is_imbalance_capped, &RunRecord::metrics);
     cells.emplace_back(NumberCell{metric, mean_of(series[i], ranking.alpha), letters[i],
                                   metric == ranking.metric, false,
-                                  rests_on_few_samples(ranking.points[i], metric)});
+                                  rests_on_few_samples(ranking.points[i], metric), is_capped});
   }
   return cells;
 }
@@ -197,7 +204,7 @@ std::vector<std::string> comparison_metrics(const Ranking& ranking,
   std::vector<std::string> wanted;
   const auto want = [&](const std::vector<std::string>& metrics) {
     for (const std::string& metric : metrics)
-      append_unique(wanted, of_serving_nodes(ranking.points, metric));
+      append_unique(wanted, displayed_metric(ranking.points, metric));
   };
   if (!ranking.metric.empty()) wanted.push_back(ranking.metric);
   if (options.show.empty() && varies_offered_load(ranking.points)) want({kP99, kErrorRate});

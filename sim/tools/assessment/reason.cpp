@@ -99,6 +99,7 @@ class LossExplainer {
       return cause_of_extra_work(ResourceKind::cpu);
     if (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean"))
       return metric.find("/storage/") == std::string::npos ? cause_of_imbalance() : "";
+    if (metric == kDemandImbalance) return cause_of_imbalance();
     if (metric == kDataMoved) return explain_data_moved();
     const std::size_t latency = metric.find("/latency_us/");
     if (latency == std::string::npos) return {};

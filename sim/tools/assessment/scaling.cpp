@@ -45,9 +45,9 @@ bool has_one_value_per_size(const Ranking& ranking, const PointsBySize& by_size,
 }
 
 /// Why the larger of two clusters has less max throughput per node.
-class GrowthLimit {
+class ScalingLimit {
  public:
-  GrowthLimit(const PointRuns& small, const PointRuns& large, double nodes, double growth)
+  ScalingLimit(const PointRuns& small, const PointRuns& large, double nodes, double growth)
       : small_(small),
         large_(large),
         before_(*small.runs[0]->throughput),
@@ -176,8 +176,8 @@ DataTable scaling_table(const Ranking& ranking, const Scaling& scaling) {
                  ranking.points[series.points.front()].series(kMaxThroughput), ranking.alpha);
     const Estimate efficiency{speedup.value / growth, speedup.within / growth, speedup.low / growth,
                               speedup.high / growth};
-    const GrowthLimit limit{ranking.points[series.points[sizes.size() - 2]], largest, sizes.back(),
-                            sizes.back() / sizes[sizes.size() - 2]};
+    const ScalingLimit limit{ranking.points[series.points[sizes.size() - 2]], largest, sizes.back(),
+                             sizes.back() / sizes[sizes.size() - 2]};
     constexpr const char* kAnyShare = kMaxUtilization;
     table.rows.push_back({series.name, format_estimate(kAnyShare, efficiency), limit.text()});
   }

@@ -35,17 +35,6 @@ bool may_move_or_lose_data(const Scenario& scenario) {
   });
 }
 
-/// Whether a run fails by refused calls or the data that it moves or loses, and overload is not the
-/// cause.
-bool fails_at_any_load(const MetricValues& run) {
-  if (run["/metrics/challenge/moved_over_all"] >
-      kMaxMovedFactor * run["/metrics/challenge/ideal_over_all"])
-    return true;
-  const DesignCheck failure = run.challenge()->verdict.failure;
-  return failure == DesignCheck::data_moved || failure == DesignCheck::refused ||
-         (failure == DesignCheck::data_loss && run[kChallengePeak] < kLimitingUtilization);
-}
-
 /// The highest ratio of the duration of a join, leave or rebuild to its SLO; 0 without such an SLO.
 double move_time_usage_in(const LoadOutcome& outcome) {
   double usage = 0;
@@ -160,9 +149,9 @@ const LoadOutcome& ChallengeTrials::outcome_of(std::size_t test, double load, st
     const Scenario full = config.scenario(0);
     if (may_screen && shorten_for_screening(config, 0)) {
       measure(config.scenario(0));
-      outcome.is_screened = is_quick_ ? does_screening_give_estimate(full, *outcome.metrics,
-                                                                     1 - config_.notes.headroom)
-                                      : is_screening_conclusive(full, *outcome.metrics, 1);
+      outcome.is_screened =
+          is_quick_ ? does_screening_give_estimate(full, *outcome.metrics, config_.notes.headroom)
+                    : is_screening_conclusive(full, *outcome.metrics, 0);
     }
     if (!outcome.is_screened) measure(full);
   } catch (const UsageError& e) {
@@ -211,14 +200,15 @@ const LoadOutcome& ChallengeTrials::record(std::size_t test, const LoadOutcome& 
 
 bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
   const MetricValues& metrics = *failed.metrics;
-  if (!options_.rate) return fails_at_any_load(metrics) || failed.utilization < kIdleUtilization;
+  if (!options_.rate)
+    return metrics.challenge()->fails_at_any_load() || failed.utilization < kIdleUtilization;
   if (failed.space_usage > 1) {
     return std::ranges::any_of(outcomes_, [&](const auto& other) {
       return other.second.challenge == failed.challenge &&
              does_data_stay_on_one_node(failed, other.second);
     });
   }
-  if (failed.load >= first_load_ && fails_at_any_load(metrics)) return true;
+  if (failed.load >= first_load_ && metrics.challenge()->fails_at_any_load()) return true;
   const auto has_stopped_falling = [&](double (*usage_in)(const LoadOutcome&)) {
     return std::ranges::any_of(outcomes_, [&](const auto& entry) {
       const LoadOutcome& smaller = entry.second;

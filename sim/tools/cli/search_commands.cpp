@@ -347,7 +347,7 @@ struct AdviseArguments : SearchArguments {
   AdviseArguments() : SearchArguments(10) {}
   void add_options(CLI::App& command) {
     add_config_argument(command, config, "A config, a result file or a built-in scenario");
-    add_objective_option(command, objective, "errors below 0.1% and 30% headroom");
+    add_objective_option(command, objective, "errors below 0.1% and 20% headroom");
     add_overrides(command, set, seed);
     add_over_option(command, over);
     add_value_option(command, "--write", write, "PATH",

@@ -141,8 +141,8 @@ bool lacks_confidence_interval(const Series& x, const Series& y) {
 /// the seed fixes the placement and the hot keys for the whole run.
 bool may_be_due_to_seed(const std::string& metric, const Series& x, const Series& y) {
   if (x.values.size() != 1) return false;
-  return metric.starts_with("/metrics/hotspot/") || is_placement_strategy_metric(metric) ||
-         (y.values.size() == 1 && x.seeds != y.seeds);
+  return metric.starts_with("/metrics/hotspot/") || metric.starts_with(kDemandMetrics) ||
+         is_placement_strategy_metric(metric) || (y.values.size() == 1 && x.seeds != y.seeds);
 }
 
 /// `all` are the metrics in the run's result file.
@@ -223,11 +223,13 @@ class BaselineComparer {
     c.assessment_after = assess_compared_result(results_[result_index]);
     compare_challenge_verdicts(c);
     const bool adds_imbalance = has_idle_nodes();
+    const bool adds_demand = has_excess_demand();
     for (const PointRuns& p : points_[0]) {
       const std::ptrdiff_t first = std::ssize(c.changes);
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
         const bool limited = std::ranges::find(limited_, metric) != limited_.end();
-        const bool added = adds_imbalance && metric == kImbalance;
+        const bool added =
+            (adds_imbalance && metric == kImbalance) || (adds_demand && metric == kDemandImbalance);
         if (!limited && !added && !is_compared_by_default(metric)) continue;
         std::optional<Change> change = metric_change(result_index, p.values, metric);
         if (!change || (change->before.value == 0 && change->after.value == 0 && !limited))
@@ -347,6 +349,12 @@ class BaselineComparer {
     return counts + (common_seeds_ == 0
                          ? "different seeds, so the test is unpaired"
                          : fmt::format("the {} common seeds are paired", common_seeds_));
+  }
+
+  bool has_excess_demand() const {
+    return std::ranges::any_of(points_, [](const std::vector<PointRuns>& points) {
+      return displayed_metric(points, kImbalance) == kDemandImbalance;
+    });
   }
 
   bool has_idle_nodes() const {

@@ -55,10 +55,12 @@ std::string change_cell_text(const Change& change, bool csv) {
 
 /// A change as one line: "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
 std::string format_change_line(const Change& change, const ComparedResult& compared) {
-  // The two imbalances need different labels if both are compared.
+  // Imbalances need different labels if several are compared.
   std::vector<std::string> metrics{change.metric};
-  if (std::ranges::count(compared.changes, kImbalance, &Change::metric) > 0)
-    append_unique(metrics, std::string{kImbalance});
+  for (const char* imbalance : {kImbalance, kDemandImbalance}) {
+    if (std::ranges::count(compared.changes, imbalance, &Change::metric) > 0)
+      append_unique(metrics, std::string{imbalance});
+  }
   const std::string relative = relative_change_text(change);
   return fmt::format(
       "{}{} {} to {}{}", change.point.empty() ? "" : "[" + compared_point_name(change.point) + "] ",

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/config/quantities.h"
+#include "sim/config/value_origin.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/time_scales.h"
 #include "sim/tools/config/expanding_point.h"
@@ -155,6 +156,9 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
     if (!varying->is_held_at_peak)
       replace_setting_value(challenge.changes, kAtPeakSetting, JsonValue::of_bool(true));
   }
+  const JsonValue* rate = value_at(plain.config, kRateTarget);
+  config_.notes.is_rate_assumed =
+      rate != nullptr && origin_of(*rate).source == ValueSource::problem;
   const JsonValue* follows_skew = value_at(plain.config, "/workload/history/follows_skew");
   config_.notes.large_keys_store_more = follows_skew != nullptr && follows_skew->boolean;
   return selected;

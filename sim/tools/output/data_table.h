@@ -21,6 +21,7 @@ struct NumberCell {
   bool always_interval{true};
   bool in_parentheses{};  ///< marks the value of a flagged design
   bool few_samples{};  ///< puts "~" before a percentile, except in CSV and LaTeX; see few_samples.h
+  bool is_capped{};    ///< puts ">" before a value that saturation caps, except in CSV and LaTeX
 };
 
 using TableCell = std::variant<std::string, NumberCell>;

@@ -66,6 +66,7 @@ enum class LabelTarget : std::uint8_t { csv, terminal };
 
 /// Headings for metrics whose declared title is a released CSV header that reads badly.
 constexpr auto kTerminalHeadings = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"/metrics/demand/resources/cpu/mean", "mean CPU demand"},
     {"/metrics/hotspot/key/hottest/0/share", "hottest key"},
     {"/metrics/hotspot/node/hottest/0/load", "max CPU"},
     {"/metrics/hotspot/node_requests/max_over_mean", "request imbalance"},
@@ -251,6 +252,9 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
     if (needed && !entry.empty()) headings[i] += fmt::format(" ({})", entry);
     if (pointers[i] == kImbalanceOfAllNodes && std::ranges::count(pointers, kImbalance) > 0)
       headings[i] = "max/mean with idle nodes";
+    if ((pointers[i] == kImbalanceOfAllNodes || pointers[i] == kImbalance) &&
+        std::ranges::count(pointers, kDemandImbalance) > 0)
+      headings[i] = "max/mean of utilization";
   }
   const auto rename_equal_headings = [&](const auto& rename) {
     const std::vector<std::string> before = headings;

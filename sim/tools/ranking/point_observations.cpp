@@ -27,16 +27,21 @@ std::vector<OperationErrors> operation_errors_over_seeds(const PointRuns& point)
 /// A finished run shows growth as a resource that was never idle, or as a lag without a bound.
 void observe_growth_of_point(const PointRuns& point, Observations& seen) {
   for (const RunRecord* run : point.runs) {
-    const BusiestPart busiest = busiest_part(run->metrics);
-    // A migration may take all spare capacity.
-    if (busiest.busy > kSaturated && !(run->metrics[kDataMoved] > 0))
-      seen.overload = busiest.phrase() + " is saturated";
+    // A quota may be reached on purpose, and other checks judge it and the space.
+    ResourceNeeds needs = run->metrics.needs();
+    for (const ResourceDescription& r : kResourceKinds) {
+      if (r.is_quota() || r.is_space()) needs.demand[r.kind] = 0;
+    }
+    // Earlier releases could not subtract the streaming of moves.
+    const bool may_stream = !run->metrics.find(kPeakDemand) && run->metrics[kDataMoved] > 0;
+    if (!needs.has_headroom(1 - kSaturated) && !may_stream)
+      seen.overload = Saturation{.resource = needs.highest().resource};
   }
   for (const MetricName& m : background_work_metrics()) {
     const auto is_unbounded = [&](const RunRecord* run) {
       return std::isinf(run->metrics.find(m.pointer).value_or(0));
     };
-    if (std::ranges::all_of(point.runs, is_unbounded)) seen.backlog = "the " + m.heading + " grows";
+    if (std::ranges::all_of(point.runs, is_unbounded)) seen.growing_backlog = m.heading;
   }
 }
 
@@ -46,7 +51,7 @@ Observations observations_of_point(const Ranking& ranking, std::size_t design) {
   const PointRuns& point = ranking.points[design];
   Observations seen{
       .error_rate = mean_of(comparable_harm_series(point, ranking.error_metric, false), 1).value};
-  if (ranking.loses_data(design)) seen.loss = ranking.harms[design].front().label;
+  if (ranking.loses_data(design)) seen.losses = {{ranking.harms[design].front().label}};
   for (const Expectation& part : ranking.criteria.objective)
     seen.bounds.push_back(measured_bound_of(part, point.mean(slo_metric(part))));
   seen.read_limits([&](const std::string& metric) { return point.mean(metric); });

@@ -472,9 +472,10 @@ class DesignRanker {
     const bool saturation = all_have_metric(candidates, kMaxThroughput);
     for (const std::string& metric : ranking_metrics()) {
       const bool same = metric == group.contest.metric || (metric == kGoodput && saturation) ||
-                        (metric == kImbalance && r_.metric.ends_with("/node/max_over_mean"));
+                        (metric == kImbalance && (r_.metric.ends_with("/node/max_over_mean") ||
+                                                  group.contest.metric == kDemandImbalance));
       if (same || (by_operation && metric == kErrorRate)) continue;
-      if (const auto t = find_trade_off(metric, candidates, leaders))
+      if (const auto t = find_trade_off(displayed_metric(r_.points, metric), candidates, leaders))
         group.trade_offs.push_back(*t);
     }
     if (!by_operation) return;

@@ -85,8 +85,8 @@ struct SectionRuns {
     for (const auto& entry : known.items()) {
       std::erase_if(metrics, [&](const std::string& metric) {
         return metric == entry.key() ||
-               (metric == kImbalance && metric_label(entry.key()) == metric_label(metric) &&
-                of_serving_nodes(group_by_point(runs), entry.key()) == entry.key());
+               (metric == kDemandImbalance && metric_label(entry.key()) == metric_label(metric) &&
+                displayed_metric(group_by_point(runs), entry.key()) == entry.key());
       });
     }
     if (metrics.empty()) return;
@@ -123,7 +123,7 @@ struct SectionRuns {
     const std::vector<PointRuns> points = group_by_point(runs);
     std::vector<std::string> metrics;
     for (const std::string& metric : compared_metrics(expected, runs)) {
-      append_unique(metrics, of_serving_nodes(points, metric));
+      append_unique(metrics, displayed_metric(points, metric));
       append_unique(metrics, metric);  // the name of its chart is released
     }
     summary["compared"] = compared_json(runs, metrics, kDefaultAlpha);
@@ -179,7 +179,7 @@ struct SectionRuns {
       std::string metric = expand_column_spec(name);
       for (const Json& column : shown) {
         if (comparable_name(column.value("label", "")) == comparable_name(name))
-          metric = of_serving_nodes(points, column.at("pointer").get<std::string>());
+          metric = displayed_metric(points, column.at("pointer").get<std::string>());
       }
       if (std::ranges::any_of(points,
                               [&](const PointRuns& p) { return !std::isnan(p.mean(metric)); }))

@@ -114,10 +114,16 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
   if (!metrics.contains(at)) return node_load_chart_if_single_strategy(metrics);
   if (!metrics.at(at).contains("loads")) return {};
   const Json& node = metrics.at(at);
-  const double mean = number_of_json(node.at("mean")).value_or(NAN);
-  const bool quantiles = node.at("loads_by") == "quantile";
+  // An overloaded run's utilization stops at 100%, so its demand replaces it.
+  const bool is_of_demand = metrics.contains("/demand/node"_json_pointer);
+  const Json& shown = is_of_demand ? metrics.at("demand").at("node") : node;
+  const double mean =
+      number_of_json(is_of_demand ? metrics.at("/demand/resources/cpu/mean"_json_pointer)
+                                  : node.at("mean"))
+          .value_or(NAN);
+  const bool quantiles = shown.at("loads_by") == "quantile";
   std::vector<std::pair<double, std::size_t>> nodes;  // load and id
-  for (const Json& load : node.at("loads")) {
+  for (const Json& load : shown.at("loads")) {
     const double times = number_of_json(load).value_or(NAN) / mean;
     nodes.emplace_back(std::isfinite(times) ? std::round(times * 1e4) / 1e4 : NAN, nodes.size());
   }
@@ -130,7 +136,7 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
            {"chance", node.at("chance")}};
   for (const auto& [load, number] : nodes) all["loads"].push_back(load);
   if (!quantiles) {
-    const std::vector<std::string> domains = failure_domain_names(config, node.at("loads").size());
+    const std::vector<std::string> domains = failure_domain_names(config, shown.at("loads").size());
     for (const auto& [load, number] : nodes) {
       all["ids"].push_back(number);
       if (!domains.empty()) all["places"].push_back(domains[number]);
@@ -138,10 +144,13 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
     all["down"] = nodes_downed_by_events(config, domains);
   }
   if (const Json::json_pointer serving{"/hotspot/serving_nodes"}; metrics.contains(serving)) {
-    all["serving"] = {{"count", metrics.at(serving).at("count")},
-                      {"imbalance", metrics.at(serving).at("max_over_mean")},
-                      {"shards", metrics.contains("/hotspot/shards"_json_pointer)}};
+    all["serving"] = {
+        {"count", metrics.at(serving).at("count")},
+        {"imbalance",
+         metrics.at(is_of_demand ? "/demand"_json_pointer : serving).at("max_over_mean")},
+        {"shards", metrics.contains("/hotspot/shards"_json_pointer)}};
   }
+  if (is_of_demand) all["demand"] = metrics.at("demand").at("max_over_mean");
   if (const auto slow = find_slow_node(metrics); slow && has_slow_nodes(config)) {
     all["slow"] = {{"id", slow->id}, {"times", slow->times}};
   }

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/metrics/resource_kinds.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
 
@@ -34,10 +35,14 @@ std::string scorecard_cell_values(const Json& cell) {
   const auto percent = [&](const char* name) {
     return format_percent(number_of_json(cell.at(name)).value_or(NAN));
   };
-  const std::string resource =
-      ScorecardCell{.resource = cell.value("resource", "")}.resource_noun();
-  return fmt::format("peak utilization {} ({}); errors {} in the window, {} before it",
-                     percent("utilization"), resource, percent("errors"), percent("errors_before"));
+  // Earlier releases stored only the utilization.
+  const bool has_demand = cell.contains("demand");
+  const ResourceKind resource =
+      resource_kind_named(cell.value(has_demand ? "demand_resource" : "resource", ""));
+  return fmt::format("{} {} ({}); errors {} in the window, {} before it",
+                     has_demand ? "demand" : "peak utilization",
+                     percent(has_demand ? "demand" : "utilization"),
+                     description_of(resource).label(), percent("errors"), percent("errors_before"));
 }
 
 /// Results of earlier releases have no measurements and no growth limit.

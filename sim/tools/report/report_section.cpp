@@ -111,8 +111,9 @@ Json displayed_metrics_json(const Json& points) {
       column.second.push_back(
           point.at("metrics").value(metric, Json::object()).value("value", Json{}));
     }
-    const bool repeated = (metric == kImbalance || metric == kErrorRate) &&
-                          std::ranges::find(columns, column) != columns.end();
+    const bool repeated =
+        (metric == kImbalance || metric == kDemandImbalance || metric == kErrorRate) &&
+        std::ranges::find(columns, column) != columns.end();
     if (repeated || std::ranges::all_of(column.second, &Json::is_null)) continue;
     columns.push_back(std::move(column));
     metrics.push_back(metric);
@@ -188,6 +189,17 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
     section["doubts"] = summary["assessment"].at("warnings");
     if (const Json& omissions = summary["assessment"].at("not_modeled"); !omissions.empty())
       section["not_modeled"] = omissions;
+  }
+  const auto is_older_and_capped = [](const RunRecord& run) {
+    return is_imbalance_capped(run.metrics) && !run.metrics.find(kPeakDemand);
+  };
+  if (std::ranges::any_of(runs, is_older_and_capped)) {
+    section["doubts"].push_back(
+        {{"setting", "imbalance"},
+         {"text",
+          "it is capped where nodes are saturated, since an earlier release wrote these results; "
+          "run them again to measure the demand"},
+         {"point", Json::object()}});
   }
   const Json compared = summary.value("compared", Json::array());
   const std::vector<std::string> settings = swept_settings_of_section(compared);

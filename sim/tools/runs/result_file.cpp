@@ -13,6 +13,8 @@
 #include "sim/config/explain.h"
 #include "sim/config/json_text.h"
 #include "sim/config/renamed.h"
+#include "sim/metrics/demand_metrics.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
@@ -55,6 +57,7 @@ constexpr std::string_view kResultSchema =
   "config": {"type": "object",
     "description": "The resolved config, with every setting. It can be run again."},
   "metrics": {},
+  "demand": {},
   "sampling": {"type": "object", "description":
     "Present for a sampled run, whose metrics are extrapolated from short samples of time.",
     "additionalProperties": false, "properties": {
@@ -146,7 +149,8 @@ Result result_of_run(Scenario& scenario, RunResult run) {
   result.seed = scenario.seed;
   result.config = resolved_config(scenario);
   result.config_hash = config_hash(result.config, scenario.content_hash());
-  result.metrics = RunMetrics{std::move(run.metrics)};
+  result.metrics = RunMetrics::with_demand(std::move(run.metrics), run.demand);
+  result.demand = std::move(run.demand);
   result.events = run.events;
   result.requests = run.requests;
   result.wall_s = run.wall_s;
@@ -217,9 +221,10 @@ std::string result_text(const Result& r) {
       "\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
-      "{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}{}{}\"run\": {}\n}}\n",
+      "{}{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}{}{}\"run\": {}\n}}\n",
       kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
       r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
+      r.demand.empty() ? "" : fmt::format("\"demand\": {},\n", r.demand),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
       max_throughputs.empty() ? ""
                               : fmt::format("\"carried_per_s\": {},\n", json_text(max_throughputs)),
@@ -247,7 +252,12 @@ std::string result_schema(std::string_view metrics_schema) {
   Json schema = Json::parse(kResultSchema);
   Json& members = schema["properties"];
   members["metrics"] = Json::parse(metrics_schema);
-  for (const char* key : {"$schema", "$id"}) members["metrics"].erase(key);
+  members["demand"] =
+      Json::parse(shardsim::metrics_schema([](MetricSink& sink) { describe_demand({}, sink); }));
+  members["demand"]["description"] = kDemandDescription;
+  for (const char* part : {"metrics", "demand"}) {
+    for (const char* key : {"$schema", "$id"}) members[part].erase(key);
+  }
   for (const char* key : {"measured", "bound"}) {
     members["expect"]["items"]["properties"][key] =
         Json::parse(R"({"anyOf": [{"type": ["number", "null"]}, {"const": "Infinity"}]})");

@@ -57,6 +57,7 @@ struct Result {
   std::shared_ptr<const MeasuredThroughput> throughput{};  ///< see RunRecord
   std::string assessment{};                    ///< caveats_json() as text; empty for a sweep point
   std::shared_ptr<const std::string> given{};  ///< see Point::given
+  std::string demand{};                        ///< see RunResult; `metrics` has it too
 };
 
 /// The config of a scenario as JSON text, with a value for every setting.

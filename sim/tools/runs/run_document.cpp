@@ -11,8 +11,10 @@
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/diagnosis/cache_findings.h"
 #include "sim/tools/output/charts.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/demand_document.h"
 #include "sim/tools/runs/event_effects.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/settings/schema_settings.h"
@@ -54,6 +56,7 @@ class RunFormatter {
       doc_.table(std::move(events), TableIn::terminal).blank_line();
     write_call_shares();
     write_cpu_and_imbalance();
+    doc_.append(demand_document(m_));
     write_disk_per_node();
     write_max_throughput_and_routers();
     doc_.value("Caches", describe_cache_use(m_));
@@ -215,7 +218,7 @@ class RunFormatter {
     }
     doc_.value(
         "Imbalance",
-        format_table_value(kImbalance, m_[kImbalance]) + " max/mean" +
+        imbalance_text(m_) + " max/mean" +
             (by_shard && !all_serve ? " over " + format_counted_noun(serving, "shard") : "") +
             (baselines.empty() ? "" : " (" + join_with_commas(baselines) + ")"));
     if (all_serve) write_idle_nodes();
@@ -442,9 +445,10 @@ std::string format_run_headline(const Result& result, const MetricValues& m) {
       format_estimate(kP99, {m[kP99], error * m[kP99]}), format_rate(m[kOfferedRate]),
       format_percent(m[kErrorRate]),
       peak.empty() ? "max CPU " + format_percent(m[kMaxUtilization]) : "peak CPU " + peak,
-      format_table_value(kImbalance, m[kImbalance]));
+      imbalance_text(m));
   const BusiestPart busiest = busiest_part(m);
   if (busiest.busy > kSaturated) {
+    if (m.needs().highest_load().demand > 1) return text + "; " + excess_demand_clause(m.needs());
     return text +
            fmt::format("; {} {} is saturated", busiest.setting.empty() ? "a" : "the", busiest.name);
   }

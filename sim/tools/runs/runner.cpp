@@ -6,6 +6,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
@@ -71,6 +72,10 @@ class StoredRuns {
         write(file, result_text_for_folder(cached, store_.folder));
       record = load_cached_run(store_.folder / file, store_.keep);
       record.replaced = !record.cached;
+      // Earlier releases of this model have the same metrics, but no demand.
+      if (!store_.read_only && record.metrics.json().contains("requests") &&
+          !record.metrics.json().contains("demand"))
+        record = {};
     }
     record.point = config_.points[run].values;
     record.seed = config_.points[run].seed;
@@ -85,7 +90,10 @@ class StoredRuns {
     }
 
     Result result = with_scenario_of_run(run, [&](Scenario& s) {
-      const RunOptions options{.progress = progress, .tables = !store_.csv.empty(), .timed = false};
+      const RunOptions options{.progress = progress,
+                               .tables = !store_.csv.empty(),
+                               .timed = false,
+                               .measures_excess_demand = true};
       if (!store_.equal_cells || options.tables || uses_plugin_in_run(run))
         return run_point(s, options);
       return store_.equal_cells->run(s, !config_.notes.inapplicable.contains(record.point),
@@ -320,6 +328,7 @@ SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
         options.tables = !store.csv.empty();
         options.threads = effective_thread_count(options_.jobs);
         options.observer = store.observer;
+        options.measures_excess_demand = true;
         result = run_point(*config.first, options);
         record.requests = static_cast<double>(result.requests);
       });
@@ -347,8 +356,10 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
   RunOptions with_metrics = options;
   with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
   with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
+  with_metrics.measures_excess_demand = std::ranges::any_of(extra_metrics, is_demand_metric);
   RunResult result = run_scenario(scenario, with_metrics);
-  MetricValues metrics{RunMetrics{std::move(result.metrics)}, extra_metrics};
+  MetricValues metrics{RunMetrics::with_demand(std::move(result.metrics), result.demand),
+                       extra_metrics};
   metrics.drop_json();
   return {.seed = scenario.seed,
           .status = RunStatus::ok,

@@ -59,6 +59,7 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/answer", kStringType},
     {"/config", kObjectType},
     {"/metrics", kObjectType},
+    {"/demand", kObjectType},
     {"/run", kObjectType},
     {"/run/config_folder", kStringType},
     {"/set", kListType},
@@ -118,6 +119,13 @@ void validate_stored_json(const Json& json, const std::string& at, std::string_v
   }
 }
 
+/// Tools read a result's demand like a group of its metrics.
+void move_demand_into_metrics(Json& result) {
+  if (!result.contains("demand") || !result.contains("metrics")) return;
+  result["metrics"]["demand"] = std::move(result["demand"]);
+  result.erase("demand");
+}
+
 /// Parses and validates a result file, or else the summary of a sweep.
 Json parse_stored_json(const std::string& text, const std::string& path, bool is_result_file) {
   // The last argument allows comments, which configs may have.
@@ -129,6 +137,7 @@ Json parse_stored_json(const std::string& text, const std::string& path, bool is
   }
   for (const StoredValue& value : kStoredValues)
     validate_stored_json(all, "", value.pointer, value, path);
+  move_demand_into_metrics(all);
   return all;
 }
 
@@ -208,6 +217,7 @@ RunRecord load_cached_run(const std::filesystem::path& file,
   try {
     const std::string text = read_entire_file(file);
     Json all = Json::parse(text);
+    move_demand_into_metrics(all);
     const RunMetrics metrics{std::string{member_text(text, "metrics").value()},
                              std::move(all.at("metrics"))};
     if (all.at("metrics_hash") != hash_of_text(metrics.text())) return {};

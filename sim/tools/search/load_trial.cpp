@@ -138,18 +138,19 @@ bool sheds_rare_requests(const MetricValues& run, const RequestDemand& demand) {
 }
 
 /// Burst capacity hides a saturated quota from the errors of a short run.
-std::string describe_saturated_quota(const MetricValues& run) {
+UnboundedGrowth saturated_quota_in(const MetricValues& run) {
   for (const ResourceDescription& r : kResourceKinds) {
-    if (r.is_quota() && run[r.utilization] > kSaturated) return r.phrase() + " is saturated";
+    if (r.is_quota() && run[r.utilization] > kSaturated) return {Saturation{.resource = r.kind}};
   }
   return {};
 }
 
-std::string describe_growth(const GrowthWatch& watch, const MetricValues& run,
-                            const RequestDemand& demand) {
-  if (sheds_rare_requests(run, demand)) return "the most loaded node is saturated";
-  if (std::string quota = describe_saturated_quota(run); !quota.empty()) return quota;
-  return watch.what_grows(run[kMaxCoreUtilization] > run[kMaxUtilization] ? "core" : "node");
+UnboundedGrowth growth_in_trial(const GrowthWatch& watch, const MetricValues& run,
+                                const RequestDemand& demand) {
+  if (sheds_rare_requests(run, demand)) return {Saturation{.resource = ResourceKind::cpu}};
+  if (UnboundedGrowth quota = saturated_quota_in(run); !quota.empty()) return quota;
+  return watch.what_grows(run[kMaxCoreUtilization] > run[kMaxUtilization] ? ResourceKind::core
+                                                                          : ResourceKind::cpu);
 }
 
 bool do_events_cause_errors(const LoadTest& test) {
@@ -173,11 +174,13 @@ std::string describe_limiting_bound(const LoadTest& test, const Expectation& bou
   return (bound.metric == kFailedShare ? "more than " : "") + describe_slo_breach(bound);
 }
 
-LoadOutcome outcome_of_trial(const LoadTest& test, MetricValues run, std::string growth = {}) {
+LoadOutcome outcome_of_trial(const LoadTest& test, MetricValues run, UnboundedGrowth growth = {}) {
   const std::vector<Expectation> bounds = bounds_of_trial(test);
   // A search's SLO is its whole goal, even if it does not bound the errors.
-  Observations seen{
-      .error_rate = run[kErrorRate], .max_error_rate = 1, .overload = std::move(growth)};
+  Observations seen{.error_rate = run[kErrorRate],
+                    .max_error_rate = 1,
+                    .overload = growth.overload,
+                    .growing_backlog = std::move(growth.backlog)};
   // Events strike the operations unequally, and only their total at low load is known.
   if (test.probe->is_stationary()) seen.operations = operation_errors_in(run.numbers());
   for (const Expectation& bound : bounds)
@@ -189,6 +192,8 @@ LoadOutcome outcome_of_trial(const LoadTest& test, MetricValues run, std::string
   LoadOutcome outcome{.slo_ratio = usage(tightest)};
   if (const FailedCheck* overload = find_failed_check(failed, DesignCheck::overload)) {
     outcome.failure = overload->reason;
+  } else if (const FailedCheck* backlog = find_failed_check(failed, DesignCheck::backlog)) {
+    outcome.failure = backlog->reason;
   } else if (find_failed_check(failed, DesignCheck::bound) != nullptr) {
     outcome.failure = describe_limiting_bound(test, tightest);
   } else if (!failed.empty()) {
@@ -218,7 +223,7 @@ void add_errors_of_bursts(const LoadTrial& trial, double measured_before_s, Load
                                              {.measures_tail = !test.slo.empty(), .burst = &burst});
     SequentialTrial whole_run{plan, {}};
     const MetricValues run = trial.run_and_count(plan.scenario, &whole_run, &burst);
-    const bool is_stopped = !whole_run.certain_overload().empty();
+    const bool is_stopped = whole_run.certain_overload().has_value();
     if (!is_stopped && !(run[kErrorRate] > usual)) return;
     // If the burst outlasts the longest run, so do its errors.
     const double measured_s = plan.budget_s();
@@ -276,9 +281,9 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
                         .growth_fails = growth_fails(),
                         .precision = slo.empty() ? precision : 0}};
   MetricValues metrics = trial.run_and_count(plan.scenario, &rule);
-  std::string growth = !rule.certain_overload().empty() ? rule.certain_overload()
-                       : growth_fails() ? describe_growth(rule.watch(), metrics, demand)
-                                        : describe_saturated_quota(metrics);
+  UnboundedGrowth growth = rule.certain_overload() ? UnboundedGrowth{rule.certain_overload()}
+                           : growth_fails()        ? growth_in_trial(rule.watch(), metrics, demand)
+                                                   : saturated_quota_in(metrics);
   LoadOutcome outcome = outcome_of_trial(*this, std::move(metrics), std::move(growth));
   // Only a whole budget has the exact number of each class. A part of it lacks one that it expects
   // three times with a probability of 5%.

@@ -17,7 +17,7 @@ bool SequentialTrial::stops(const RunProgress& progress) {
   watch_.observe(progress);
   window_s_ = seconds(progress.simulated - plan_.scenario.warmup);
   certain_overload_ = excess_of_request_memory(*progress.cluster);
-  if (!certain_overload_.empty()) return true;
+  if (certain_overload_) return true;
   if (plan_.min_s == 0 || !watch_.can_judge()) return false;
   const double requests_in_budget =
       static_cast<double>(progress.requests) * plan_.budget_s() / window_s_;
@@ -35,7 +35,8 @@ bool SequentialTrial::is_load_decided(bool has_errors) {
   // Above the bound, a queue must rise by two standard errors of the offered work, and by a third
   // of the predicted excess: at 1.3 times the bound, by 10% of the work. Slower growth may stop, as
   // coalescing makes requests cheaper.
-  if (excess > half_width && !watch_.what_grows("node", std::max(excess / 3, half_width)).empty())
+  if (excess > half_width &&
+      !watch_.what_grows(ResourceKind::cpu, std::max(excess / 3, half_width)).empty())
     return true;
   // The precision is 3% in a bisection of the rate, and 1.5% for a cluster size or to confirm a
   // bound with rare requests. It is 0, which forbids an early pass, under an SLO and where a pass

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <string>
+#include <optional>
 
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/stopping_rule.h"
@@ -30,7 +30,7 @@ class SequentialTrial final : public StoppingRule {
   /// Whether the run passed before its budget was spent, which may miss infrequent errors.
   bool has_passed_early() const { return has_passed_early_; }
   /// Why the run was stopped as overloaded; usually empty.
-  const std::string& certain_overload() const { return certain_overload_; }
+  const std::optional<Saturation>& certain_overload() const { return certain_overload_; }
 
  private:
   bool is_load_decided(bool has_errors);
@@ -40,7 +40,7 @@ class SequentialTrial final : public StoppingRule {
   GrowthWatch watch_;
   double window_s_{};
   bool has_passed_early_{};
-  std::string certain_overload_;
+  std::optional<Saturation> certain_overload_;
 };
 
 }  // namespace shardsim

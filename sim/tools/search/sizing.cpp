@@ -35,39 +35,23 @@ struct SizeTrial {
   }
 };
 
-SizeLimit size_limit_of(const ScorecardCell& cell) {
-  if (cell.is_limited_by_caches()) return SizeLimit::caches;
-  if (cell.is_limited_by_space()) return SizeLimit::space;
-  return cell.is_limited_by_cpu() ? SizeLimit::cpu : SizeLimit::other;
+SizeLimit size_limit_of(ResourceKind resource) {
+  if (resource == ResourceKind::caches || resource == ResourceKind::cache_network)
+    return SizeLimit::caches;
+  if (description_of(resource).is_space()) return SizeLimit::space;
+  return resource == ResourceKind::cpu ? SizeLimit::cpu : SizeLimit::other;
 }
 
 SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
-  SizeTrial trial{outcome};
-  if (outcome.metrics == nullptr) return trial;
-  if (outcome.metrics->challenge() == nullptr) {
-    const BusiestPart busiest = throughput_bottleneck(*outcome.metrics);
-    trial.utilization = std::max(busiest.busy, outcome.space_usage);
-    trial.has_headroom = outcome.passes() && trial.utilization <= 1 - headroom;
-    if (trial.utilization <= 1 - headroom) {
-      trial.limit = outcome.failure;
-    } else if (outcome.space_usage > busiest.busy) {
-      trial.limit = "stored data";
-      trial.kind = SizeLimit::space;
-    } else if ((*outcome.metrics)[kMaxUtilization] >= busiest.busy) {
-      trial.limit = "CPU";
-      trial.kind = SizeLimit::cpu;
-    } else {
-      trial.limit = busiest.name;
-    }
-    return trial;
-  }
-  const RunRecord run{.status = RunStatus::ok, .metrics = *outcome.metrics};
-  ScorecardCell cell = judge_challenge_run(run, headroom);
-  if (cell.holds()) cell = cell.for_headroom();
-  const bool is_busy = cell.utilization > cell.max_utilization;
-  return {outcome, cell.has_headroom(), cell.utilization,
-          is_busy ? cell.resource_noun() : cell.brief_reason,
-          is_busy ? size_limit_of(cell) : SizeLimit::other};
+  if (outcome.metrics == nullptr) return {outcome};
+  const ResourceNeeds& needs = outcome.metrics->needs();
+  const ResourceNeed peak = needs.highest();
+  if (!needs.has_headroom(headroom))
+    return {outcome, false, peak.demand, std::string{description_of(peak.resource).label()},
+            size_limit_of(peak.resource)};
+  const ChallengeOutcome* cell = outcome.metrics->challenge();
+  return {outcome, outcome.passes(), peak.demand,
+          cell == nullptr || outcome.passes() ? outcome.failure : cell->verdict.cell};
 }
 
 class ClusterSizer {

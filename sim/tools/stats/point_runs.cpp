@@ -15,7 +15,7 @@ namespace {
 /// Whether placement and key popularity largely determine a metric, so that
 /// RunRecord::predicted_imbalance works as its control variate.
 bool is_determined_by_placement(std::string_view metric) {
-  if (metric == kImbalance) return true;
+  if (metric == kImbalance || metric == kDemandImbalance) return true;
   for (const char* of : {"/metrics/hotspot/node/", "/metrics/hotspot/node_requests/"}) {
     if (!metric.starts_with(of)) continue;
     metric.remove_prefix(std::string_view{of}.size());
@@ -66,12 +66,24 @@ bool is_unconfirmed(const PointRuns& point, const std::string& metric) {
          });
 }
 
-std::string of_serving_nodes(std::span<const PointRuns> points, const std::string& metric) {
-  const auto differs = [&](const PointRuns& p) {
-    return std::abs(p.mean(metric) - p.mean(kImbalance)) > 0;
-  };
-  const bool is_of_all_nodes = metric == kImbalanceOfAllNodes;
-  return is_of_all_nodes && std::ranges::any_of(points, differs) ? kImbalance : metric;
+std::string displayed_metric(std::span<const PointRuns> points, const std::string& metric) {
+  if (metric != kImbalanceOfAllNodes && metric != kImbalance) return metric;
+  for (const std::string& name : {metric, std::string{kImbalance}}) {
+    const auto differs = [&](const PointRuns& p) {
+      return std::abs(p.mean(name) - p.mean(kDemandImbalance)) > 0;
+    };
+    if (std::ranges::none_of(points, differs)) return name;
+  }
+  return kDemandImbalance;
+}
+
+std::vector<std::string> with_released_imbalance(std::vector<std::string> metrics) {
+  constexpr std::string_view kDemand = kDemandImbalance;
+  for (std::string& metric : metrics) {
+    if (const std::size_t at = metric.find(kDemand); at != std::string::npos)
+      metric.replace(at, kDemand.size(), kImbalance);
+  }
+  return metrics;
 }
 
 std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs) {

@@ -26,8 +26,12 @@ struct PointRuns {
 /// Whether the metric is a max throughput, or a search's cluster size, that no run has confirmed.
 bool is_unconfirmed(const PointRuns& point, const std::string& metric);
 
-/// Replaces the imbalance of all nodes by that of the serving nodes, if they differ at some point.
-std::string of_serving_nodes(std::span<const PointRuns> points, const std::string& metric);
+/// The metric that output shows for `metric`. For an imbalance of the nodes, that is the imbalance
+/// of demand, under the most widely stored name that has the same values.
+std::string displayed_metric(std::span<const PointRuns> points, const std::string& metric);
+
+/// The short name `imbalance` has stood for kImbalance, whose columns and charts keep their place.
+std::vector<std::string> with_released_imbalance(std::vector<std::string> metrics);
 
 /// Groups the runs that have metrics by sweep point, in order of first appearance. The result
 /// points into `runs`.

@@ -164,6 +164,7 @@ bool is_independent_of_run_length(std::string_view metric) {
   }
   return metric == kMaxThroughput || metric == kGoodput || metric == kMaxUtilization ||
          metric == kMaxCoreUtilization || metric == kMaxLockUtilization ||
+         metric == kDemandImbalance || metric == kPeakDemand ||
          (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean"));
 }
 

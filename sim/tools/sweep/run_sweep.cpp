@@ -19,6 +19,7 @@
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"
 #include "sim/tools/scorecard/runs/challenge_runs.h"
+#include "sim/tools/scorecard/runs/growth_limit.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/sweep/search_cost.h"
 #include "sim/tools/sweep/seed_race.h"
@@ -338,9 +339,11 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   ThroughputMeter meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, &folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
-  if (!config.challenges.empty())
-    sweep.breaking_point =
-        find_breaking_point(config, RankedSweep{config, sweep}.ranking, options.jobs);
+  if (!config.challenges.empty()) {
+    const RankedSweep ranked{config, sweep};
+    sweep.breaking_point = find_breaking_point(config, ranked.ranking, options.jobs);
+    sweep.growth_limit = find_growth_limit(config, ranked.ranking, options.jobs);
+  }
   check_expectations_and_write_summary(config, sweep, options, folder);
   sweep.replaced_other_settings = earlier.has_lost_results(files_of_skipped_runs(config, sweep));
   return sweep;

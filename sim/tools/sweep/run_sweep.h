@@ -62,6 +62,7 @@ struct SweepResult {
   double budget{kRequestBudget};          ///< what shorter runs had left of SweepOptions::budget
   bool replaced_other_settings{};         ///< results of other settings or another model are gone
   std::optional<BreakingPoint> breaking_point{};
+  std::optional<GrowthLimit> growth_limit{};
 };
 
 /// Runs all points of a config. Each result is written into the folder at once, and `index.csv`,

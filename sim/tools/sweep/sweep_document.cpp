@@ -227,6 +227,7 @@ RankingCriteria criteria_of_sweep(const ConfigFile& config, const SweepResult& s
   criteria.omits_designs = !config.omitted_designs.empty();
   criteria.notes = config.notes;
   criteria.notes.breaking_point = sweep.breaking_point;
+  criteria.notes.growth_limit = sweep.growth_limit;
   if (config.first->challenge.on) criteria.unswept_challenge = config.first->challenge.name;
   return criteria;
 }
@@ -276,7 +277,7 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
   for (const Scorecard& card : ranking.scorecards) {
     for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
       const bool lacks_replicas = (cell.loses_data || (cell.errors > 0 && has_one_replica)) &&
-                                  cell.utilization <= cell.max_utilization;
+                                  cell.needs.has_headroom(cell.wanted_headroom);
       if (cell.cause.empty() && !cell.has_headroom() && !lacks_replicas) may_lack_capacity = true;
     }
   }
@@ -295,7 +296,7 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
     const ScoredDesign& chosen = ranking.scorecards[0].designs[ranking.scorecards[0].chosen];
     const JsonValue* cores = value_at(ranked.config.points[0].config, "/cluster/node/servers");
     if (cores != nullptr && !is_from_option(*cores) && cores->text == "1" &&
-        chosen.cells[chosen.limiting].resource_noun() == "CPU")
+        chosen.cells[chosen.limiting].needs.highest().resource == ResourceKind::cpu)
       lines.emplace_back("These nodes have only one core; --set cores=N gives them more");
     lines.push_back("To size the cluster: " + sizing);
   } else if (!capacity.empty() && !ranking.criteria.closed_loop &&
@@ -372,8 +373,8 @@ const Point& RankedSweep::sweep_point_of_design(std::size_t design) const {
 }
 
 std::vector<std::string> RankedSweep::metrics() const {
-  std::vector<std::string> all = config.show;
-  for (const std::string& metric : summary.metrics) {
+  std::vector<std::string> all = with_released_imbalance(config.show);
+  for (const std::string& metric : with_released_imbalance(summary.metrics)) {
     const auto same = [&](const PointRuns& p) {
       return p.mean(metric) == p.mean(kImbalanceOfAllNodes);
     };
@@ -392,6 +393,11 @@ std::vector<std::string> RankedSweep::metrics() const {
       !std::isnan(ranking.points[0].mean(kMaxThroughput)))
     append_unique(all, std::string{kMaxThroughput});
   for (const std::string& metric : featured_metrics()) append_unique(all, metric);
+  const auto needs_demand = [&](const std::string& metric) {
+    return displayed_metric(ranking.points, metric) == kDemandImbalance;
+  };
+  if (ranking.metric == kDemandImbalance || std::ranges::any_of(all, needs_demand))
+    all.emplace_back(kDemandImbalance);
   return all;
 }
 

@@ -16,6 +16,7 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/records/csv_text.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/assessment/assessment_output.h"
@@ -135,11 +136,12 @@ bool has_any_value(std::span<const RunRecord> runs, const std::string& metric) {
 std::vector<std::string> leading_metrics_of_points_csv(const RankedSweep& ranked) {
   const ConfigFile& config = ranked.config;
   const RankingCriteria& criteria = ranked.ranking.criteria;
-  std::vector<std::string> metrics = config.show;
+  std::vector<std::string> metrics = with_released_imbalance(config.show);
+  const std::string rank_by = with_released_imbalance({config.rank_by})[0];
   const bool is_shown =
-      config.rank_by == kImbalance && std::ranges::count(metrics, kImbalanceOfAllNodes) > 0 &&
+      rank_by == kImbalance && std::ranges::count(metrics, kImbalanceOfAllNodes) > 0 &&
       std::ranges::none_of(ranked.sweep.runs, imbalance_omits_idle_nodes, &RunRecord::metrics);
-  if (!config.rank_by.empty() && !is_shown) append_unique(metrics, config.rank_by);
+  if (!rank_by.empty() && !is_shown) append_unique(metrics, rank_by);
   if (config.first->study() != nullptr) return metrics;
   const bool is_single = config.points.size() == config.replications;
   const bool has_max_throughput = has_any_value(ranked.sweep.runs, kMaxThroughput) &&
@@ -153,12 +155,23 @@ std::vector<std::string> leading_metrics_of_points_csv(const RankedSweep& ranked
   const bool seeks_size = !ranked.ranking.smallest.empty();
   if (seeks_size && criteria.objective.empty()) append_unique(metrics, kMaxUtilization);
   if ((is_single || seeks_size) && criteria.objective.size() == 1)
-    append_unique(metrics, slo_metric(criteria.objective[0]));
+    append_missing_names(metrics, with_released_imbalance({slo_metric(criteria.objective[0])}));
   if (has_any_value(ranked.sweep.runs, kRouterCores)) append_unique(metrics, kRouterCores);
   return metrics;
 }
 
-/// Appends the imbalance that tables show, if it differs from that of all nodes in some run.
+/// The columns of demand that `metrics` lacks; a study has none.
+std::vector<std::string> demand_columns(const ConfigFile& config,
+                                        const std::vector<std::string>& metrics) {
+  std::vector<std::string> columns;
+  for (const char* metric : {kPeakDemand, kDemandImbalance, kDemandIsCapped}) {
+    if (config.first->study() == nullptr && std::ranges::count(metrics, metric) == 0)
+      columns.emplace_back(metric);
+  }
+  return columns;
+}
+
+/// Appends the imbalance of the serving nodes, if it differs from that of all nodes in some run.
 void append_displayed_imbalance(std::vector<std::string>& metrics,
                                 std::span<const RunRecord> runs) {
   if (std::ranges::any_of(runs, imbalance_omits_idle_nodes, &RunRecord::metrics))
@@ -271,8 +284,9 @@ Json compared_json(std::span<const RunRecord> runs, const std::vector<std::strin
 std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
                       const std::vector<std::string>& further_metrics) {
   std::vector<std::string> metrics;
-  for (const std::string& column : config.show) append_unique(metrics, column_metric(column));
-  append_missing_names(metrics, config.expected_metrics);
+  for (const std::string& column : with_released_imbalance(config.show))
+    append_unique(metrics, column_metric(column));
+  append_missing_names(metrics, with_released_imbalance(config.expected_metrics));
   append_main_metrics(metrics, config, sweep.runs);
   append_displayed_imbalance(metrics, sweep.runs);
   std::vector<std::string> last;
@@ -285,7 +299,8 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   const std::vector<std::string> last_settings = take_last_setting_columns(config, settings);
   // With replications, all runs of a point have its means and their confidence half-widths.
   std::vector<std::string> averaged;
-  if (config.replications > 1) averaged = shown_metrics(config, sweep.runs);
+  if (config.replications > 1)
+    averaged = with_released_imbalance(shown_metrics(config, sweep.runs));
   std::map<Selection, std::vector<std::string>> means;
   for (const PointRuns& p : group_by_point(sweep.runs)) {
     for (const std::string& m : averaged) {
@@ -305,6 +320,8 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   for (const std::string& m : last) row.push_back(dotted_name(m));
   for (const std::string& s : last_settings) row.push_back(dotted_name(s));
   if (config.notes.is_quick) row.emplace_back("screened");
+  const std::vector<std::string> demands = demand_columns(config, metrics);
+  for (const std::string& m : demands) row.push_back(dotted_name(m));
   const std::vector<std::string> left_out = settings_of_left_out_designs(config);
   for (const std::string& s : left_out) row.push_back(dotted_name(s));
   std::string text = csv_line(row);
@@ -324,6 +341,8 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
     for (const std::string& m : last) row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
     for (const std::string& s : last_settings) row.push_back(csv_setting_value(config, p, s));
     if (config.notes.is_quick) row.emplace_back(run.is_screened ? "true" : "false");
+    for (const std::string& m : demands)
+      row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
     for (const std::string& s : left_out) row.push_back(csv_setting_value(config, p, s));
     text += csv_line(row);
   }
@@ -334,7 +353,7 @@ std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked) {
   const ConfigFile& config = ranked.config;
   const std::vector<RunRecord>& runs = ranked.sweep.runs;
   std::vector<std::string> metrics = leading_metrics_of_points_csv(ranked);
-  append_missing_names(metrics, config.expected_metrics);
+  append_missing_names(metrics, with_released_imbalance(config.expected_metrics));
   if (config.first->study() != nullptr) {
     append_missing_names(metrics, ranked.featured_metrics());
     return metrics;
@@ -347,7 +366,7 @@ std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked) {
   others.insert(others.end(), {kMaxLockUtilization, kMaxCoreUtilization, kImbalance, kStaleReads});
   append_missing_names(others, background);
   for (const Expectation& part : ranked.ranking.criteria.objective)
-    others.push_back(slo_metric(part));
+    others.push_back(with_released_imbalance({slo_metric(part)})[0]);
   append_missing_names(others, ranking_metrics());
   for (const Harm& harm : harms()) others.push_back(harm.metric);
   const auto has_no_value = [&](const std::string& metric) { return !has_any_value(runs, metric); };
@@ -408,6 +427,10 @@ std::string per_design_csv(const RankedSweep& ranked) {
     row.push_back(dotted_name(std::string{column.setting}));
   for (const std::string& s : last_settings) row.push_back(dotted_name(s));
   if (ranked.config.notes.is_quick) row.emplace_back("screened");
+  const std::vector<std::string> demands = demand_columns(ranked.config, metrics);
+  for (const std::string& m : demands) {
+    for (const char* part : {".mean", ".low", ".high"}) row.push_back(dotted_name(m) + part);
+  }
   const std::vector<std::string> left_out = settings_of_left_out_designs(ranked.config);
   for (const std::string& s : left_out) row.push_back(dotted_name(s));
   const std::vector<std::string> outcomes = design_outcomes(ranking);
@@ -419,18 +442,20 @@ std::string per_design_csv(const RankedSweep& ranked) {
       row.push_back(csv_setting_value(ranked.config, ranked.sweep_point_of_design(i), setting));
     row.insert(row.end(), {fmt::format("{}", p.runs.size()), ranks[i],
                            std::string{disqualification_label(ranking.flags[i])}});
-    for (const std::string& m : metrics) {
+    const auto add_estimate = [&](const std::string& m) {
       const Estimate e = mean_of(p.series(m), ranking.alpha);
       row.insert(row.end(),
                  {csv_number(e.value), csv_number(std::isnan(e.low) ? e.value - e.within : e.low),
                   csv_number(std::isnan(e.high) ? e.value + e.within : e.high)});
-    }
+    };
+    std::ranges::for_each(metrics, add_estimate);
     row.insert(row.end() - 3 * std::ssize(last), outcomes[i]);
     for (const IndirectValue& column : indirect) row.push_back(csv_number(column.values[i]));
     for (const std::string& s : last_settings)
       row.push_back(csv_setting_value(ranked.config, *points[i], s));
     if (ranked.config.notes.is_quick)
       row.emplace_back(std::ranges::any_of(p.runs, &RunRecord::is_screened) ? "true" : "false");
+    std::ranges::for_each(demands, add_estimate);
     for (const std::string& s : left_out)
       row.push_back(csv_setting_value(ranked.config, *points[i], s));
     text += csv_line(row);
@@ -443,6 +468,14 @@ std::string summary_json(const RankedSweep& ranked) {
   const SweepResult& sweep = ranked.sweep;
   std::vector<std::string> imbalance;
   append_displayed_imbalance(imbalance, sweep.runs);
+  // Readers of the summary take the demand of all other runs from their utilization.
+  const auto has_own_demand = [](const RunRecord& run) {
+    return std::abs(run.metrics.find(kDemandImbalance).value_or(0) -
+                    run.metrics.find(kImbalance).value_or(0)) > 0 ||
+           run.metrics.find(kMaxUtilization).value_or(0) > kSaturated;
+  };
+  if (std::ranges::any_of(sweep.runs, has_own_demand))
+    imbalance.insert(imbalance.end(), {kDemandImbalance, kDemandIsCapped});
   Json points = Json::array();
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const RunRecord& run = sweep.runs[i];

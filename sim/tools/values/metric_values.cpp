@@ -53,6 +53,7 @@ BusiestPart most_utilized_resource(const MetricValues& run,
                                    bool (*counts)(const ResourceDescription&)) {
   BusiestPart most{.busy = -1};
   for (const ResourceDescription& r : kResourceKinds) {
+    if (r.is_space()) continue;
     const double utilization = run.value_or(r.utilization, 0);
     if (counts(r) && utilization > most.busy) most = {r.noun, utilization, r.setting};
   }
@@ -110,6 +111,7 @@ std::vector<MetricName> declared_harm_metrics() {
 
 MetricValues::MetricValues(Numbers numbers) : numbers_(std::move(numbers)) {
   add_implied_headline_metrics(numbers_);
+  needs_ = resource_needs_in(numbers_);
 }
 
 MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::string> also)
@@ -141,8 +143,17 @@ MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::strin
 }
 
 void MetricValues::read_challenge(const nlohmann::ordered_json& metrics) {
-  if (std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics))
-    challenge_ = std::make_shared<const ChallengeOutcome>(std::move(*outcome));
+  std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics);
+  if (!outcome) return;
+  if (!metrics.contains("demand")) {
+    // Earlier releases could not subtract streaming, so it exempted a cell.
+    needs_ = {};
+    if (!outcome->is_streaming)
+      needs_.demand[resource_kind_named(outcome->peak_resource)] = outcome->peak_utilization;
+    if (!outcome->space.empty())
+      needs_.demand[resource_kind_named(outcome->space + "_space")] = outcome->space_utilization;
+  }
+  challenge_ = std::make_shared<const ChallengeOutcome>(std::move(*outcome));
 }
 
 std::optional<double> MetricValues::find(std::string_view path) const {
@@ -184,7 +195,10 @@ std::vector<double> MetricValues::number_list(std::string_view path) const {
 
 void MetricValues::keep_only(std::span<const std::string> paths) {
   Numbers kept;
-  for (const std::string& path : paths) kept.insert(numbers_.extract(path));
+  // Copies, since the names in `numbers_` have spare capacity.
+  for (const std::string& path : paths) {
+    if (const auto found = numbers_.find(path); found != numbers_.end()) kept.insert(*found);
+  }
   numbers_ = std::move(kept);
   source_.reset();
 }
@@ -192,6 +206,10 @@ void MetricValues::keep_only(std::span<const std::string> paths) {
 bool imbalance_omits_idle_nodes(const MetricValues& run) {
   return std::abs(run.find(kImbalance).value_or(NAN) -
                   run.find(kImbalanceOfAllNodes).value_or(NAN)) > 0;
+}
+
+bool is_imbalance_capped(const MetricValues& run) {
+  return run.find(kDemandIsCapped).value_or(0) > 0;
 }
 
 std::vector<std::string> main_metrics(const Numbers& numbers) {

@@ -12,6 +12,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/metrics/headline_metrics.h"
+#include "sim/metrics/headroom.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/run_metrics.h"
@@ -64,6 +65,8 @@ class MetricValues {
   const std::vector<Problem>& warnings() const { return warnings_; }
   /// Null if the run had no challenge. keep_only() keeps it.
   const ChallengeOutcome* challenge() const { return challenge_.get(); }
+  /// keep_only() keeps them.
+  const ResourceNeeds& needs() const { return needs_; }
   /// Sets challenge() from a result's `metrics`, for an object that was built from numbers.
   void read_challenge(const nlohmann::ordered_json& metrics);
 
@@ -79,10 +82,13 @@ class MetricValues {
   std::shared_ptr<const RunMetrics> source_;
   std::vector<Problem> warnings_;
   std::shared_ptr<const ChallengeOutcome> challenge_;
+  ResourceNeeds needs_;
 };
 
-/// Whether kImbalance, which all output shows, differs from kImbalanceOfAllNodes.
+/// Whether kImbalance differs from kImbalanceOfAllNodes.
 bool imbalance_omits_idle_nodes(const MetricValues& run);
+/// Whether saturation caps the imbalance that output shows, since the run's demand is unknown.
+bool is_imbalance_capped(const MetricValues& run);
 
 /// The endings of an operation's main metrics.
 inline constexpr std::array kMainOperationMetrics{

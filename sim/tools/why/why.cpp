@@ -133,8 +133,8 @@ std::size_t point_of_limiting_challenge(const ConfigFile& config, std::size_t fi
     if (!record.error.empty()) throw_error(record);
     const ScorecardCell cell = judge_challenge_run(record);
     if (!cell.holds()) return i;
-    if (cell.utilization > peak) limiting = i;
-    peak = std::max(peak, cell.utilization);
+    if (cell.demand() > peak) limiting = i;
+    peak = std::max(peak, cell.demand());
   }
   return limiting;
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/metrics/resource_kinds.h"
 #include "sim/tools/values/selection.h"
 
 namespace shardsim {
@@ -32,6 +33,18 @@ struct BreakingPoint {
   std::vector<ChallengeStrength> strengths{};  ///< all must apply; empty if none were found
   std::uint32_t cores{};  ///< per node, instead of weaker challenges; 0 if cores do not help
   bool is_lower_bound{};  ///< no higher strength has failed
+};
+
+/// The load beyond which more nodes no longer give a design its headroom.
+struct GrowthLimit {
+  Selection design{};
+  double load_factor{};   ///< a multiple of today's load
+  std::uint32_t nodes{};  ///< on which it was measured
+  std::string challenge{};
+  ResourceKind resource{};
+  bool is_on_every_node{};      ///< the nodes share that demand evenly, so its cause is no hot key
+  bool is_lower_bound{};        ///< caches or coalescing save more at a higher load
+  bool fails_on_these_nodes{};  ///< even at today's load
 };
 
 }  // namespace shardsim

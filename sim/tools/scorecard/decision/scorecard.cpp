@@ -7,7 +7,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/metrics/challenge_metrics.h"
-#include "sim/scenario/resources.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -16,16 +16,11 @@ namespace {
 
 using CellState = ScorecardCell::State;
 
-void show_space_in_cell(ScorecardCell& cell, const ChallengeOutcome& outcome) {
-  cell.utilization = outcome.space_utilization;
-  cell.resource = outcome.space + "_space";
-}
-
 ScorecardCell with_problem_notes(ScorecardCell cell, const ProblemNotes& notes) {
   if (cell.run == nullptr) return cell;
   cell.is_applicable = !notes.inapplicable.contains(cell.run->point);
   cell.guarantees_fresh_reads = notes.with_fresh_reads.contains(cell.run->point);
-  if (!(cell.utilization <= cell.max_utilization)) return cell;
+  if (!cell.needs.has_headroom(cell.wanted_headroom)) return cell;
   const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
   const auto slow = notes.slow_failovers.find(cell.run->point);
   if (slow != notes.slow_failovers.end() &&
@@ -39,7 +34,7 @@ ScorecardCell with_problem_notes(ScorecardCell cell, const ProblemNotes& notes) 
 void keep_worst_seed(ScorecardCell& cell, ScorecardCell seed) {
   const auto severity = [](const ScorecardCell& c) {
     return std::tuple{c.state, c.loses_data, c.holds() ? 0 : c.errors, !c.has_headroom(),
-                      c.utilization};
+                      c.demand()};
   };
   seed.failed_seeds = cell.failed_seeds += seed.failed_seeds;
   seed.errors_before = cell.errors_before = std::max(cell.errors_before, seed.errors_before);
@@ -68,20 +63,33 @@ void find_limiting_challenge(ScoredDesign& design) {
   if (const auto failed = std::ranges::find(cells, CellState::fails, &ScorecardCell::state);
       failed != cells.end())
     limiting = failed;
-  const auto load = [](const ScorecardCell& cell) {
-    const ScorecardCell c = cell.for_headroom();
-    return std::tuple{!c.is_streaming, c.is_applicable, c.utilization};
-  };
+  const auto load = [](const ScorecardCell& c) { return std::pair{c.is_applicable, c.demand()}; };
   if (design.holds) limiting = std::ranges::max_element(cells, {}, load);
   design.limiting = static_cast<std::size_t>(limiting - cells.begin());
 }
 
 /// Lower is better, and designs with equal keys stay in the order of simplicity.
 auto scorecard_sort_key(const ScoredDesign& design) {
-  double shortfall = design.holds && !design.has_headroom() ? 1 - design.headroom() : 0;
-  for (const ScorecardCell& cell : design.cells) shortfall += cell.holds() ? 0 : cell.errors;
-  return std::tuple{design.is_baseline, -std::ranges::count_if(design.cells, &ScorecardCell::holds),
-                    std::ranges::any_of(design.cells, &ScorecardCell::loses_data), shortfall};
+  std::size_t beyond_hardware = 0;
+  std::size_t unknown = 0;
+  double demand = 0;
+  double errors = 0;
+  for (const ScorecardCell& cell : design.cells) {
+    const bool fails = cell.state == CellState::fails;
+    beyond_hardware += fails && !cell.lacks_only_hardware() ? 1 : 0;
+    unknown += fails || cell.holds() ? 0 : 1;
+    errors += fails ? cell.errors : 0;
+    if (cell.lacks_only_hardware() || cell.is_overloaded())
+      demand = std::max(demand, cell.demand());
+  }
+  if (design.holds && !design.has_headroom()) demand = 1 - design.headroom();
+  return std::tuple{design.is_baseline,
+                    !design.holds,
+                    beyond_hardware,
+                    unknown,
+                    std::ranges::any_of(design.cells, &ScorecardCell::loses_data),
+                    demand,
+                    errors};
 }
 
 void choose_scored_design(Scorecard& card, const ScorecardCriteria& criteria) {
@@ -119,24 +127,21 @@ std::size_t ProblemNotes::complexity_of(const Selection& point) const {
                                   by_simplicity.begin());
 }
 
-ScorecardCell ScorecardCell::for_headroom() const {
-  ScorecardCell cell = *this;
-  if (!is_streaming || run == nullptr || run->metrics.challenge()->space.empty()) return cell;
-  show_space_in_cell(cell, *run->metrics.challenge());
-  cell.is_streaming = false;
-  return cell;
+bool ScorecardCell::is_overloaded() const {
+  if (state != State::fails) return false;
+  const DesignCheck failure = run->metrics.challenge()->verdict.failure;
+  const bool is_symptom = failure == DesignCheck::errors || failure == DesignCheck::overload ||
+                          failure == DesignCheck::backlog || failure == DesignCheck::bound;
+  return is_symptom &&
+         needs.highest_load().demand > (needs.bound == DemandBound::lower ? kSaturated : 1);
 }
 
-bool ScorecardCell::has_headroom() const {
-  const ScorecardCell judged = for_headroom();
-  return holds() && (judged.is_streaming || judged.utilization <= max_utilization);
-}
-
-std::string ScorecardCell::resource_noun() const {
-  for (const ResourceDescription& r : kResourceKinds) {
-    if (r.name == resource && r.kind != ResourceKind::cpu) return std::string{r.noun};
-  }
-  return resource == "disk_space" ? "disk space" : resource == "memory_space" ? "memory" : "CPU";
+bool ScorecardCell::lacks_only_hardware() const {
+  if (state != State::fails || run->metrics.challenge()->fails_at_any_load()) return false;
+  // One lock, consumer or quota stays the same on any machines.
+  const ResourceDescription& limit = description_of(needs.highest().resource);
+  return demand() > kLimitingUtilization && !limit.is_quota() &&
+         limit.kind != ResourceKind::row_lock && limit.kind != ResourceKind::consumer;
 }
 
 std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {
@@ -173,10 +178,13 @@ ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
                      .brief_reason = verdict.holds() ? "" : verdict.cell,
                      .reason = verdict.reason,
                      .is_streaming = outcome->is_streaming,
-                     .max_utilization = 1 - headroom,
+                     .needs = run.metrics.needs(),
+                     .wanted_headroom = headroom,
                      .is_screened = run.is_screened};
-  if (!outcome->space.empty() && outcome->space_utilization > cell.utilization)
-    show_space_in_cell(cell, *outcome);
+  if (!outcome->space.empty() && outcome->space_utilization > cell.utilization) {
+    cell.utilization = outcome->space_utilization;
+    cell.resource = outcome->space + "_space";
+  }
   cell.failed_seeds = cell.holds() ? 0 : 1;
   return cell;
 }

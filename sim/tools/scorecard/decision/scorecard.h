@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/metrics/headroom.h"
 #include "sim/tools/scorecard/decision/challenge_strength.h"
 #include "sim/tools/stats/point_runs.h"
 
@@ -17,8 +18,9 @@
 //
 // 1. The simplest design that holds in every challenge with the wanted headroom.
 // 2. Otherwise, of those that hold, the one with the most headroom. It is *tight*.
-// 3. Otherwise none. The *closest* is the one with the fewest failed or skipped cells; ties go to
-//    one that loses no data, then to fewer errors, then to the simplest.
+// 3. Otherwise none. The *closest* is the one that the least extra hardware would save. It has the
+//    fewest failures that hardware cannot fix, then the fewest skipped cells, then the lowest
+//    demand.
 //
 // With several seeds, a design must hold under each, and its worst seed counts.
 
@@ -43,6 +45,8 @@ struct ProblemNotes {
   std::optional<BreakingPoint> breaking_point{};
   std::set<std::string> with_own_times{};     ///< the challenges whose phases have stated lengths
   std::set<std::string> common_challenges{};  ///< the built-in ones with unchanged events
+  std::optional<GrowthLimit> growth_limit{};
+  bool is_rate_assumed{};  ///< by a built-in problem
 
   /// The place of a point's design in `by_simplicity`; those without one come last.
   std::size_t complexity_of(const Selection& point) const;
@@ -71,26 +75,22 @@ struct ScorecardCell {
   std::string reason{};        ///< all that fails, in full
   /// Set if it fails with capacity to spare, while its failover outlasts the time to adapt.
   std::string cause{};
-  /// A join, leave or rebuild may take all spare capacity, so such a cell needs no headroom.
-  bool is_streaming{};
+  bool is_streaming{};       ///< a join, leave or rebuild moves data in the window
   bool is_applicable{true};  ///< see ProblemNotes
   bool guarantees_fresh_reads{};
-  double max_utilization{1 - kWantedHeadroom};
+  ResourceNeeds needs{};
+  double wanted_headroom{kWantedHeadroom};
   ChallengeStrength strength{};
   bool is_screened{};  ///< under any seed; see RunRecord
 
   bool holds() const { return state == State::holds; }
-  /// Space needs headroom even while data moves, so a streaming cell becomes one of its space, if
-  /// that is limited.
-  ScorecardCell for_headroom() const;
-  bool has_headroom() const;
-  bool is_limited_by_caches() const { return resource == "caches" || resource == "cache_network"; }
-  bool is_limited_by_space() const {
-    return resource == "disk_space" || resource == "memory_space";
-  }
-  bool is_limited_by_cpu() const { return resource == "cpu"; }
-  /// "CPU", "disk space"
-  std::string resource_noun() const;
+  /// That on its most loaded resource.
+  double demand() const { return needs.highest().demand; }
+  bool has_headroom() const { return holds() && needs.has_headroom(wanted_headroom); }
+  /// Whether it fails, and needs more of a resource than the cluster has.
+  bool is_overloaded() const;
+  /// Whether it fails, but would hold on more or larger machines.
+  bool lacks_only_hardware() const;
 };
 
 struct ScoredDesign {
@@ -98,12 +98,12 @@ struct ScoredDesign {
   std::vector<ScorecardCell> cells{};  ///< for each of Scorecard::challenges
   bool holds{};                        ///< in every challenge
   /// The index of its first failed challenge or, if it holds, of that with the least headroom.
-  /// A streaming or inapplicable cell is that one only if all are.
+  /// An inapplicable cell is that one only if all are.
   std::size_t limiting{};
   bool is_baseline{};        ///< see RankingCriteria::baseline
   std::size_t complexity{};  ///< its place in the scorecard, the simplest first
 
-  double headroom() const { return 1 - cells[limiting].for_headroom().utilization; }
+  double headroom() const { return 1 - cells[limiting].demand(); }
   bool has_headroom() const { return cells[limiting].has_headroom(); }
 };
 

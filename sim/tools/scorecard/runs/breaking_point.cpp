@@ -46,6 +46,7 @@ class BreakingPointSearch {
   HighestStrength highest_strength(std::size_t challenge) const {
     constexpr int kMaxRuns = 4;
     const ScorecardCell& given = design_.cells[challenge];
+    const double max_demand = 1 - given.wanted_headroom;
     const double normal = outcome_of(design_.cells[0]).utilization;
     ChallengeStrength strength = given.strength;
     std::vector<double> untried = round_strengths_near(strength.value);
@@ -59,9 +60,9 @@ class BreakingPointSearch {
       });
       if (last.is_invalid) --runs;
       if (untried.empty() || runs >= kMaxRuns) return found;
-      double aim = strength.value * (given.max_utilization - normal) /
-                   std::max(last.utilization - normal, 1e-3);
-      const bool is_proportional = last.has_headroom || (last.utilization > given.max_utilization &&
+      double aim =
+          strength.value * (max_demand - normal) / std::max(last.utilization - normal, 1e-3);
+      const bool is_proportional = last.has_headroom || (last.utilization > max_demand &&
                                                          last.utilization < kUnstableUtilization);
       if (!is_proportional)
         aim = found.value > 0 ? untried[untried.size() / 2] : strength.value / 3;
@@ -102,8 +103,9 @@ class BreakingPointSearch {
   };
 
   static Outcome outcome_of(const ScorecardCell& cell) {
-    const ChallengeOutcome& run = *cell.run->metrics.challenge();
-    return {cell.has_headroom(), run.peak_utilization, run.peak_resource == "cpu"};
+    // Further runs measure no excess demand, so all aim by what is served.
+    const ResourceNeed load = cell.needs.highest_load();
+    return {cell.has_headroom(), std::min(load.demand, 1.0), load.resource == ResourceKind::cpu};
   }
 
   /// That of the first seed without headroom, or else of the last.
@@ -148,12 +150,15 @@ std::vector<std::size_t> challenges_to_vary(const ScoredDesign& design) {
 
 }  // namespace
 
+bool is_whole_scorecard(const ConfigFile& config, const Ranking& ranking) {
+  return ranking.scorecards.size() == 1 && !config.notes.is_quick &&
+         config.omitted_challenges.empty() && config.omitted_designs.empty() &&
+         config.rank_by.empty();
+}
+
 std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const Ranking& ranking,
                                                  std::uint32_t jobs) {
-  if (ranking.scorecards.size() != 1 || config.notes.is_quick ||
-      !config.omitted_challenges.empty() || !config.omitted_designs.empty() ||
-      !config.rank_by.empty())
-    return {};
+  if (!is_whole_scorecard(config, ranking)) return {};
   const Scorecard& card = ranking.scorecards[0];
   const std::optional<std::size_t> rival = card.simplest_for_weaker_challenges();
   if (!rival && card.result != Scorecard::Result::recommended) return {};

@@ -14,4 +14,7 @@ namespace shardsim {
 std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const Ranking& ranking,
                                                  std::uint32_t jobs);
 
+/// Whether the ranking is one scorecard with all its cells, whose verdict gets further runs.
+bool is_whole_scorecard(const ConfigFile& config, const Ranking& ranking);
+
 }  // namespace shardsim

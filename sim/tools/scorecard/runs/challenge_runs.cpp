@@ -163,9 +163,8 @@ class ScorecardRuns {
 
   bool is_conclusive(std::size_t run) const {
     const RunRecord& record = records_.at(run);
-    return !record.is_screened ||
-           is_screening_conclusive(*config_.known_scenario(run), record.metrics,
-                                   1 - config_.notes.headroom);
+    return !record.is_screened || is_screening_conclusive(*config_.known_scenario(run),
+                                                          record.metrics, config_.notes.headroom);
   }
 
   void forget_short_runs(const Runs& runs) {
@@ -178,9 +177,9 @@ class ScorecardRuns {
   /// Returns the challenge in which it proves to lack headroom, if any.
   std::string confirm_candidate(const Runs& own) {
     const auto load = [this](std::size_t run) {
-      const ScorecardCell cell = cell_of(run).for_headroom();
-      const bool is_applicable = !config_.notes.inapplicable.contains(config_.points[run].values);
-      return cell.is_streaming || !is_applicable ? 0 : cell.utilization;
+      return config_.notes.inapplicable.contains(config_.points[run].values)
+                 ? 0
+                 : cell_of(run).demand();
     };
     for (;;) {
       const std::string& worst = config_.points[std::ranges::max(own, {}, load)].challenge;

@@ -7,7 +7,6 @@
 #include "sim/cluster/read_guarantees.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/challenge_metrics.h"
-#include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/time_scales.h"
 
@@ -45,6 +44,13 @@ bool may_need_time_to_adapt(const Scenario& cell) {
          cell.system_part<ReadGuarantees>().may_cache_reads();
 }
 
+/// A short run stores the same data as a full one, so only its other needs are uncertain.
+ResourceNeeds needs_of_work(const MetricValues& run) {
+  ResourceNeeds needs = run.needs();
+  needs.demand[ResourceKind::disk_space] = needs.demand[ResourceKind::memory_space] = 0;
+  return needs;
+}
+
 bool is_far_from_bounds(const ChallengeOutcome& outcome) {
   constexpr double kMaxBoundUsage = 0.5;
   const auto is_close = [](const MeasuredBound& b) { return b.usage() > kMaxBoundUsage; };
@@ -80,27 +86,22 @@ bool shorten_for_screening(ConfigFile& config, std::size_t point) {
   return true;
 }
 
-bool is_screening_conclusive(const Scenario& cell, const MetricValues& run,
-                             double max_utilization) {
+bool is_screening_conclusive(const Scenario& cell, const MetricValues& run, double headroom) {
   constexpr double kScreeningMargin = 0.2;  // short runs have erred by this much, both ways
   const ChallengeOutcome* outcome = run.challenge();
   if (outcome == nullptr) return false;
   if (!outcome->verdict.holds())
     return outcome->is_overload_certain() && !may_need_time_to_adapt(cell);
   return is_far_from_bounds(*outcome) &&
-         outcome->peak_utilization <=
-             (outcome->is_streaming ? 1 : max_utilization) - kScreeningMargin;
+         needs_of_work(run).has_headroom(headroom + kScreeningMargin);
 }
 
-bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run,
-                                  double max_utilization) {
+bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run, double headroom) {
   const ChallengeOutcome* outcome = run.challenge();
   if (outcome == nullptr) return false;
-  if (outcome->space_utilization > max_utilization) return true;
-  // A short run cannot tell a move that takes all spare capacity from an overload.
-  if (outcome->peak_utilization <= (outcome->is_streaming ? kNearlySaturated : max_utilization))
+  if (run.needs().has_headroom(headroom))
     return outcome->verdict.holds() && is_far_from_bounds(*outcome);
-  return !outcome->is_streaming && !may_need_time_to_adapt(cell);
+  return description_of(run.needs().highest().resource).is_space() || !may_need_time_to_adapt(cell);
 }
 
 }  // namespace shardsim

@@ -14,13 +14,11 @@ namespace shardsim {
 /// if the point must keep its length.
 bool shorten_for_screening(ConfigFile& config, std::size_t point);
 
-/// Whether a short run needs no full one: it holds far from `max_utilization` and from every bound,
+/// Whether a short run needs no full one: it holds far from the `headroom` and from every bound,
 /// or its overload is certain and its design needs no time to adapt.
-bool is_screening_conclusive(const Scenario& cell, const MetricValues& run, double max_utilization);
+bool is_screening_conclusive(const Scenario& cell, const MetricValues& run, double headroom);
 
-/// The weaker rule of `capacity --quick`, which needs no margin on either side of
-/// `max_utilization`.
-bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run,
-                                  double max_utilization);
+/// The weaker rule of `capacity --quick`, which needs no margin on either side of the `headroom`.
+bool does_screening_give_estimate(const Scenario& cell, const MetricValues& run, double headroom);
 
 }  // namespace shardsim

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/config/json_value.h"
 #include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/scenario.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
@@ -12,6 +15,13 @@
 namespace shardsim {
 
 namespace {
+
+constexpr const char* kAddedPerDay = "/metrics/demand/growth/daily_bytes";
+constexpr const char* kHistoryDays = "/metrics/demand/growth/history_days";
+
+std::string demand_path_of(const std::string& escaped_operation) {
+  return std::string{kDemandMetrics} + "ops/" + escaped_operation;
+}
 
 struct DetailedCell {
   std::string name;  ///< what sets it apart from the other cells
@@ -46,23 +56,40 @@ void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metric
   };
   add_if_above(kChallengeErrorsBefore, 0);
   for (const char* metric : {kChallengeErrors, kP99}) append_unique(metrics, metric);
-  for (const char* metric : {kMaxUtilization, kMeanUtilization, kImbalance, kHottestKeyShare,
-                             kDataMoved, kMaxStoredBytes})
+  add_if_above(kPeakDemand, 1);
+  add_if_above(kMeanCpuDemand, 1);
+  for (const char* metric : {kMaxUtilization, kMeanUtilization, kDemandImbalance, kHottestKeyShare,
+                             kDataMoved, kMaxStoredBytes, kAddedPerDay, kHistoryDays})
     add_if_above(metric, 0);
   for (const MetricName& metric : background_work_metrics()) {
     if (metric.background == Background::lag) add_if_above(metric.pointer, 0);
   }
+  const bool is_any_overloaded = std::ranges::count(metrics, kPeakDemand) > 0;
   const std::vector<std::string> operations = operations_by_frequency(ranking);
   for (const std::string& operation : operations) {
     if (operations.size() > 1) {
       add_if_above(operation + "/latency_us/p99", 0);
       add_if_above(operation + "/latency_us/never_fraction", 0);
     }
-    add_if_above(operation + "/partitions_touched", 1);
+    // An overloaded cell may complete no request.
+    const std::string demand = demand_path_of(operation_of_metric(operation));
+    add_if_above(demand + "/partitions_touched", 1);
+    if (!is_any_overloaded) continue;
+    for (const char* work : {"/replica_reads", "/replica_writes", "/cpu_us"})
+      add_if_above(demand + work, 0);
   }
 }
 
 }  // namespace
+
+std::vector<std::string> demand_detail_metrics(const Scenario& scenario) {
+  std::vector<std::string> all{kMeanCpuDemand, kAddedPerDay, kHistoryDays};
+  for (const Operation& operation : scenario.operations()) {
+    for (const char* work : {"/partitions_touched", "/replica_reads", "/replica_writes", "/cpu_us"})
+      all.push_back(demand_path_of(escape_pointer_segment(operation.name)) + work);
+  }
+  return all;
+}
 
 TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> first_metrics) {
   constexpr std::size_t kMaxCells = 12;
@@ -77,11 +104,13 @@ TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> 
     grid[1].push_back({cell.result});
     for (std::size_t m = 0; m < metrics.size(); ++m) {
       const double value = cell.runs->mean(metrics[m]);
-      grid[2 + m].push_back({metrics[m] == kMaxStoredBytes
+      grid[2 + m].push_back({metrics[m] == kMaxStoredBytes || metrics[m] == kAddedPerDay
                                  ? readable_bytes(value)
                                  : format_table_value(metrics[m], value)});
       if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0)
         grid[2 + m].back().text += " (estimate)";
+      if (metrics[m] == kDemandImbalance && is_imbalance_capped(cell.runs->runs[0]->metrics))
+        grid[2 + m].back().text += " (capped)";
     }
   }
   return grid;

@@ -27,6 +27,16 @@ std::string move_time_text(double seconds) {
   return format_duration(seconds);
 }
 
+void add_demand_to_measurement(ScorecardMeasurement& measurement, const std::string& metric,
+                               const ScorecardCell& cell, const PointRuns& point) {
+  const double imbalance = point.mean(kDemandImbalance);
+  const double mean =
+      cell.is_overloaded() ? cell.needs.demand[ResourceKind::cpu] / imbalance : measurement.value;
+  measurement.demand = metric == kImbalance ? imbalance : mean;
+  measurement.text = (is_imbalance_capped(point.runs[0]->metrics) ? ">" : "") +
+                     format_table_value(metric, measurement.demand);
+}
+
 /// The highest value in the first `challenges`.
 ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard& card,
                                          const ScoredDesign& design, const std::string& metric,
@@ -38,6 +48,8 @@ ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard
     const double value = point.mean(metric);
     if (std::isnan(value) || value <= highest.value) continue;
     highest = {value, format_table_value(metric, value), card.challenges[c]};
+    if (metric == kImbalance || metric == kMeanUtilization)
+      add_demand_to_measurement(highest, metric, design.cells[c], point);
     for (const TimedMove& move : kTimedMoves) {
       if (metric != move.time) continue;
       highest.text = move_time_text(value);

@@ -14,6 +14,8 @@ struct ScorecardMeasurement {
   std::string text{"-"};
   std::string challenge{};
   std::string throttle{};  ///< that limits a move, if any
+  /// Set where saturation caps `value`: the same measure of the demand, which `text` then shows.
+  double demand{kUnknown};
 };
 
 struct MeasurementRow {

@@ -176,10 +176,10 @@ DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::
 }
 
 std::vector<std::string> price_metrics() {
-  return {kMeanStoredBytes,    kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
-          kRouterCores,        kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
-          kMaxStoredBytes,     kUnfinishedMigrations, kChallengeMoved,     kFullestNodeBytes,
-          kScatterUtilization, kMeanUtilization,      kJoinMovedShare};
+  return {kMeanStoredBytes, kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
+          kRouterCores,     kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
+          kMaxStoredBytes,  kUnfinishedMigrations, kChallengeMoved,     kFullestNodeBytes,
+          kMeanUtilization, kJoinMovedShare};
 }
 
 }  // namespace shardsim

@@ -18,6 +18,7 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
                                           const ScorecardText& text, std::size_t index) {
   using OrderedJson = nlohmann::ordered_json;
   const ScoredDesign& design = card.designs[index];
+  const std::optional<GrowthLimit>& growth = ranking.criteria.notes.growth_limit;
   OrderedJson price = OrderedJson::array();
   for (const PriceItem& item : text.price(index).items) {
     price.push_back({{"metric", item.metric},
@@ -44,18 +45,22 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
                          {"errors_before", cell.errors_before},
                          {"streaming", cell.is_streaming},
                          {"fresh_reads_guaranteed", cell.guarantees_fresh_reads},
-                         {"screened", cell.is_screened}});
+                         {"screened", cell.is_screened},
+                         {"demand", json_of_number(cell.demand())},
+                         {"demand_resource", description_of(cell.needs.highest().resource).name}});
   }
-  return {{"name", text.name(index)},
-          {"values", selection_json(design.values)},
-          {"holds", design.holds},
-          {"headroom", json_of_number(design.holds ? design.headroom() : kUnknown)},
-          {"limiting_challenge", card.challenges[design.limiting]},
-          {"price", std::move(price)},
-          {"cells", std::move(cells)},
-          {"complexity", design.complexity},
-          {"growth_limit", json_of_number(growth_limit_of(ranking, design).load_factor)},
-          {"measurements", OrderedJson::array()}};
+  return {
+      {"name", text.name(index)},
+      {"values", selection_json(design.values)},
+      {"holds", design.holds},
+      {"headroom", json_of_number(design.holds ? design.headroom() : kUnknown)},
+      {"limiting_challenge", card.challenges[design.limiting]},
+      {"price", std::move(price)},
+      {"cells", std::move(cells)},
+      {"complexity", design.complexity},
+      {"growth_limit",
+       json_of_number(growth && growth->design == design.values ? growth->load_factor : kUnknown)},
+      {"measurements", OrderedJson::array()}};
 }
 
 nlohmann::ordered_json strength_json(const ChallengeStrength& strength) {
@@ -113,7 +118,8 @@ nlohmann::ordered_json scorecards_json(const Ranking& ranking) {
                                               {"value", json_of_number(m.value)},
                                               {"text", m.text},
                                               {"challenge", m.challenge},
-                                              {"throttle", m.throttle}});
+                                              {"throttle", m.throttle},
+                                              {"demand", json_of_number(m.demand)}});
       }
     }
     const auto chosen_if = [&](bool applies) {

@@ -21,6 +21,8 @@ namespace shardsim {
 
 namespace {
 
+constexpr const char* kOverloadMark = "!";
+
 bool holds_after_errors(const ScorecardCell& cell) {
   return cell.holds() && cell.errors_before > 0;
 }
@@ -39,8 +41,7 @@ std::vector<std::size_t> challenges_to_fold(const Ranking& ranking, Verbosity le
     const auto is_unremarkable = [c](const ScoredDesign& design) {
       const ScorecardCell& cell = design.cells[c];
       return cell.state == ScorecardCell::State::skipped ||
-             (cell.holds() && !holds_after_errors(cell) &&
-              cell.utilization <= cell.max_utilization);
+             (cell.has_headroom() && !holds_after_errors(cell));
     };
     if (criteria.notes.common_challenges.contains(card.challenges[c]) &&
         c != card.designs[card.chosen].limiting &&
@@ -60,7 +61,7 @@ class ScorecardTables {
   Document outcomes(bool shows_cells, const std::vector<std::size_t>& folded) const {
     TextGrid shown = grid(text_.title(), [&](const ScorecardCell& c) { return terminal_cell(c); });
     TextGrid exported = grid(corner(r_.metric), [&](const ScorecardCell& cell) {
-      GridCell plain{text_.cell_text(cell)};
+      GridCell plain{text_.cell_text(cell) + (cell.is_overloaded() ? " (fails)" : "")};
       if (holds_after_errors(cell))
         plain.text += fmt::format(" (after {} errors)", format_percent(cell.errors_before));
       return plain;
@@ -95,7 +96,7 @@ class ScorecardTables {
       if (column == std::ssize(rows[0])) rows[0].push_back({text_.name(d), Ink::bold});
       for (std::vector<GridCell>& row : rows) row.resize(rows[0].size(), {"-"});
       GridCell& cell = rows.back().begin()[column];
-      cell = terminal_cell(card_.designs[d].cells[card_.designs[d].limiting].for_headroom());
+      cell = terminal_cell(card_.designs[d].cells[card_.designs[d].limiting]);
       if (card_.result == Scorecard::Result::recommended && d == card_.chosen)
         cell.ink = Ink::green;
     }
@@ -138,6 +139,7 @@ class ScorecardTables {
           table.rows.back().emplace_back(number(mean(cell, metric)));
         table.rows.back().emplace_back(cell.strength.text);
         table.rows.back().emplace_back(cell.is_screened ? "true" : "false");
+        table.rows.back().emplace_back(number(cell.demand()));
       }
     }
   }
@@ -152,7 +154,7 @@ class ScorecardTables {
     for (const ScoredDesign& design : card_.designs) {
       const auto load = [&](std::size_t c) {
         const ScorecardCell& cell = design.cells[c];
-        return !cell.holds() ? HUGE_VAL : cell.is_applicable ? cell.utilization : 0;
+        return !cell.holds() ? HUGE_VAL : cell.is_applicable ? cell.demand() : 0;
       };
       rows.back().push_back(terminal_cell(design.cells[std::ranges::max(challenges, {}, load)]));
     }
@@ -176,10 +178,14 @@ class ScorecardTables {
     GridCell shown{text_.cell_text(cell) + (holds_after_errors(cell) ? "*" : "")};
     if (cell.state == ScorecardCell::State::fails) shown.ink = Ink::red;
     if (cell.holds() && !cell.has_headroom()) shown.ink = Ink::yellow;
-    if (shown.text.ends_with("% errors"))
+    if (cell.is_overloaded()) {
+      shown.text += kOverloadMark;
+    } else if (cell.state == ScorecardCell::State::fails &&
+               cell.run->metrics.challenge()->verdict.failure == DesignCheck::errors &&
+               cell.errors > kUsualFailures) {
       shown.narrow_text =
           cell.errors >= 0.01 ? fmt::format("{:.0f}% err", 100 * cell.errors) : "<1% err";
-    if (shown.text == "saturated") shown.narrow_text = ">100%";
+    }
     return shown;
   }
 
@@ -231,8 +237,8 @@ std::string streaming_note(const Ranking& ranking) {
     }
   }
   if (challenges.empty()) return {};
-  return fmt::format("Data still moves in {}, which need{} no headroom{}",
-                     join_with_and(challenges), challenges.size() == 1 ? "s" : "",
+  return fmt::format("Data still moves in {}, whose cells omit the work of streaming{}",
+                     join_with_and(challenges),
                      shows_finished_move ? ""
                                          : "; --set store.rebalance.instant=true --set "
                                            "challenge.adapt=500ms shows the load after that");
@@ -241,11 +247,13 @@ std::string streaming_note(const Ranking& ranking) {
 /// Explains the cells, and the marks that occur in them.
 Document scorecard_legend(const Ranking& ranking, const std::vector<std::size_t>& folded) {
   bool has_skipped = false;
+  bool has_overloaded = false;
   double most_errors = 0;
   for (const Scorecard& card : ranking.scorecards) {
     for (const ScoredDesign& design : card.designs) {
       for (const ScorecardCell& cell : design.cells) {
         has_skipped = has_skipped || cell.state == ScorecardCell::State::skipped;
+        has_overloaded = has_overloaded || cell.is_overloaded();
         if (cell.holds()) most_errors = std::max(most_errors, cell.errors_before);
       }
     }
@@ -256,6 +264,8 @@ Document scorecard_legend(const Ranking& ranking, const std::vector<std::size_t>
   for (const std::size_t c : folded) others.push_back(ranking.scorecards[0].challenges[c]);
   if (!others.empty())
     doc.note("Others: the worst of " + join_with_commas(others) + " (see --verbose)");
+  if (has_overloaded)
+    doc.note(std::string{kOverloadMark} + " fails, since it needs more than the cluster has");
   doc.note(streaming_note(ranking));
   if (most_errors > 0) {
     doc.note(fmt::format("* after up to {} errors while the design adapts (--verbose has each)",
@@ -278,6 +288,7 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
   for (const std::string& metric : metrics) csv.columns.push_back({dotted_name(metric)});
   csv.columns.push_back({"strength"});
   csv.columns.push_back({"screened"});
+  csv.columns.push_back({"demand"});
 
   std::vector<std::string> further = metrics;
   if (level == Verbosity::verbose) {
@@ -310,7 +321,7 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
     doc.blank_line().chart(
         [rows = std::move(overview)](const Terminal& t) { return terminal_grid(rows, t); });
     doc.blank_line().note(
-        "Cells: utilization of the busiest resource in the design's worst challenge, or why it "
+        "Cells: demand on the busiest resource in the design's worst challenge, or why it "
         "fails; --verbose has each scorecard and verdict");
   } else {
     doc.append(scorecard_legend(ranking, folded))

@@ -9,8 +9,7 @@
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
-#include "sim/metrics/utilization_levels.h"
-#include "sim/scenario/resources.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/scorecard/wording/verdict_limits.h"
@@ -20,22 +19,31 @@ namespace shardsim {
 
 namespace {
 
-/// Rounded up, so that 80% never stands for a design without the wanted headroom.
-double whole_percent_used(const ScorecardCell& cell) {
-  return std::max(0.0, std::ceil(100 * cell.utilization - 1e-9));
-}
+double whole_percent_used(const ScorecardCell& cell) { return whole_percent_of(cell.demand()); }
 
 /// "62% headroom"
 std::string headroom_text(const ScorecardCell& cell) {
   const double percent = 100 - whole_percent_used(cell);
-  if (cell.is_streaming)
-    return fmt::format("{}% to spare while data moves", std::max(percent, 0.0));
   return percent > 0 ? fmt::format("{}% headroom", percent) : "no headroom";
 }
 
 /// "CPU at 38%"
 std::string peak_resource_text(const ScorecardCell& cell) {
-  return fmt::format("{} at {}%", cell.resource_noun(), whole_percent_used(cell));
+  return fmt::format("{} at {}%", description_of(cell.needs.highest().resource).label(),
+                     whole_percent_used(cell));
+}
+
+/// The failures of a cell, after the overload that causes them.
+std::string reason_with_demand(const ScorecardCell& cell) {
+  return cell.is_overloaded() ? excess_demand_clause(cell.needs) + ": " + cell.reason : cell.reason;
+}
+
+/// The cell with one cause as its reason. Errors and latency are symptoms of an overload.
+ScorecardCell with_cause_as_reason(ScorecardCell cell) {
+  if (!cell.is_overloaded() || cell.run->metrics.challenge()->fails_at_any_load()) return cell;
+  cell.reason = excess_demand_clause(cell.needs);
+  cell.needs = {};
+  return cell;
 }
 
 std::vector<std::size_t> challenges_in_state(const ScoredDesign& design,
@@ -91,18 +99,20 @@ std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card
          (safer == card.order.end() ? "" : ", or choose " + names[*safer]);
 }
 
-/// A caution if the headroom omits a cell that has too little, since its requests may be the cause.
-std::string busy_streaming_caution(const Scorecard& card) {
-  const ScoredDesign& design = card.designs[card.chosen];
-  const auto busiest = std::ranges::max_element(design.cells, {}, &ScorecardCell::utilization);
-  if (!busiest->is_streaming || busiest->utilization <= busiest->max_utilization ||
-      busiest->resource.ends_with("_space"))
-    return {};
+/// Says so if the load that a problem assumes overloads the whole cluster, whatever the design.
+std::string assumed_load_line(const ProblemNotes& notes, const Scorecard& card) {
+  if (!notes.is_rate_assumed || card.challenges[0] != kNormalChallenge) return {};
+  double factor = HUGE_VAL;
+  for (const ScoredDesign& design : card.designs) {
+    const ScorecardCell& normal = design.cells[0];
+    if (!normal.is_overloaded()) return {};
+    factor = std::fmin(factor, normal.run->metrics[kMeanCpuDemand]);
+  }
+  if (!(factor > 1 && std::isfinite(factor))) return {};
   return fmt::format(
-      "Caution: the headroom omits \"{}\", with {} while data moves; "
-      "--set store.rebalance.instant=true shows the load of its requests alone",
-      card.challenges[static_cast<std::size_t>(busiest - design.cells.begin())],
-      peak_resource_text(*busiest));
+      "Assumed load: the problem's rate needs at least {:.1f}x the CPU of this cluster; --set "
+      "rate=N states yours",
+      factor);
 }
 
 }  // namespace
@@ -131,6 +141,7 @@ std::string ScorecardText::title() const {
 std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped) return "-";
   const std::string mark = cell.is_screened ? "~" : "";
+  if (cell.is_overloaded()) return mark + load_demand_text(cell.needs);
   if (!cell.holds() || !cell.point) return mark + cell.brief_reason;
   if (!cell.is_applicable) return "n/a";
   if (r_.criteria.rank_by.empty()) return fmt::format("{}{}%", mark, whole_percent_used(cell));
@@ -143,8 +154,9 @@ std::string ScorecardText::cell_reason(const ScorecardCell& cell) const {
     return r_.criteria.notes.is_quick ? "not run, because it does not decide (--quick)"
                                       : "not run, because the design fails under normal load";
   const std::size_t seeds = cell.point ? r_.points[*cell.point].runs.size() : 0;
-  if (seeds < 2 || cell.failed_seeds == 0) return cell.reason;
-  return fmt::format("{} ({} of {} seeds fail)", cell.reason, cell.failed_seeds, seeds);
+  if (seeds < 2 || cell.failed_seeds == 0) return reason_with_demand(cell);
+  return fmt::format("{} ({} of {} seeds fail)", reason_with_demand(cell), cell.failed_seeds,
+                     seeds);
 }
 
 std::string_view ScorecardText::standing(std::size_t design) const {
@@ -161,7 +173,7 @@ std::string ScorecardText::legend() const {
   const bool by_metric = !r_.criteria.rank_by.empty();
   std::string text =
       fmt::format("Cells: {}, or why the design fails",
-                  by_metric ? metric_label(r_.metric) : "utilization of the busiest resource");
+                  by_metric ? metric_label(r_.metric) : "demand on the busiest resource");
   std::size_t seeds = 0;
   for (const PointRuns& point : r_.points) seeds = std::max(seeds, point.runs.size());
   const auto has_inapplicable_cell = [](const ScoredDesign& design) {
@@ -224,7 +236,7 @@ std::vector<std::size_t> ScorecardText::designs_that_hold() const {
 /// "62% headroom (CPU at 38% in "join")"
 std::string ScorecardText::describe_headroom(std::size_t design) const {
   const ScoredDesign& d = card_.designs[design];
-  const ScorecardCell cell = d.cells[d.limiting].for_headroom();
+  const ScorecardCell& cell = d.cells[d.limiting];
   const bool is_tight = !d.has_headroom() && whole_percent_used(cell) < 100;
   return fmt::format("{}{} ({}{})", is_tight ? "only " : "", headroom_text(cell),
                      peak_resource_text(cell),
@@ -237,7 +249,7 @@ std::string ScorecardText::describe_failure(std::size_t design) const {
   std::vector<std::size_t> failed = challenges_in_state(d, ScorecardCell::State::fails);
   if (failed.empty()) return "has no result in " + challenge_list({d.limiting});
   const std::string first = fmt::format("fails in {}, where {}", challenge_list({failed[0]}),
-                                        cell_reason(d.cells[failed[0]]));
+                                        cell_reason(with_cause_as_reason(d.cells[failed[0]])));
   failed.erase(failed.begin());
   return first + (failed.empty() ? "" : "; it also fails in " + challenge_list(failed));
 }
@@ -273,7 +285,7 @@ std::string ScorecardText::other_designs_line() const {
                               card_.result == Scorecard::Result::recommended;
     if (d == card_.chosen || is_dominated) continue;
     others.push_back(fmt::format("{}{} ({})", design.is_baseline ? "the baseline " : "", quoted_[d],
-                                 headroom_text(design.cells[design.limiting].for_headroom())));
+                                 headroom_text(design.cells[design.limiting])));
   }
   if (others.empty()) return {};
   return fmt::format("Also {}: {}", others.size() == 1 ? "holds" : "hold", join_with_and(others));
@@ -296,15 +308,9 @@ std::string ScorecardText::reason_line() const {
   if (design.cells[design.limiting].holds()) return subject + "has " + describe_headroom(rival);
   ScorecardCell cell = design.cells[design.limiting];
   if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);
-  // Errors and latency are symptoms of a saturated resource.
-  const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
   cell.reason = cell.reason.substr(0, cell.reason.find(", and "));
-  for (const ResourceDescription& r : kResourceKinds) {
-    if (failure == DesignCheck::errors && r.name == cell.resource && cell.utilization >= kSaturated)
-      cell.reason = r.phrase() + " is saturated";
-  }
   return fmt::format("{}fails in {}, where {}", subject, challenge_list({design.limiting}),
-                     cell_reason(cell));
+                     cell_reason(with_cause_as_reason(cell)));
 }
 
 std::string ScorecardText::adapting_line() const {
@@ -371,7 +377,7 @@ std::vector<std::string> ScorecardText::verdict() const {
              other_designs_line(),
              reason_line(),
              close_rivals_line(r_, card_, quoted_),
-             growth_line(r_, card_, quoted_)};
+             growth_line(r_.criteria.notes, card_)};
     const ScoredDesign& design = card_.designs[card_.chosen];
     if (!design.has_headroom() && whole_percent_used(design.cells[design.limiting]) >= 100)
       lines.emplace_back(
@@ -379,7 +385,7 @@ std::vector<std::string> ScorecardText::verdict() const {
           "challenge.window narrows that margin");
     lines.push_back(close_headroom_caution(r_, card_, quoted_));
     lines.push_back(close_bound_caution(r_, card_));
-    if (!design.cells[design.limiting].is_streaming) lines.push_back(busy_streaming_caution(card_));
+
   } else if (card_.designs.size() == 1) {
     lines = {capitalized(chosen) + " " + describe_failure(card_.chosen)};
   } else {
@@ -388,8 +394,8 @@ std::vector<std::string> ScorecardText::verdict() const {
              fmt::format("Closest: {} {}", chosen, describe_failure(card_.chosen))};
   }
   lines.insert(lines.end(),
-               {cache_count_line(card_), breaking_point_line(r_.criteria.notes, card_, quoted_),
-                strengths_line(card_)});
+               {assumed_load_line(r_.criteria.notes, card_), cache_count_line(card_),
+                breaking_point_line(r_.criteria.notes, card_, quoted_), strengths_line(card_)});
   for (const ScorecardCell& cell : card_.designs[card_.chosen].cells) lines.push_back(cell.cause);
   lines.push_back(missing_results_line());
   // Each scorecard is also exported alone.
@@ -464,10 +470,11 @@ RankingLines scorecard_lines(const Ranking& ranking) {
 std::string challenge_run_line(const RunRecord& run) {
   const ChallengeOutcome* outcome = run.metrics.challenge();
   if (outcome == nullptr) return {};
-  const ScorecardCell cell = judge_challenge_run(run).for_headroom();
-  std::string line = cell.holds() ? fmt::format("Holds in \"{}\", with {} ({})", outcome->name,
-                                                headroom_text(cell), peak_resource_text(cell))
-                                  : fmt::format("Fails in \"{}\": {}", outcome->name, cell.reason);
+  const ScorecardCell cell = judge_challenge_run(run);
+  std::string line =
+      cell.holds() ? fmt::format("Holds in \"{}\", with {} ({})", outcome->name,
+                                 headroom_text(cell), peak_resource_text(cell))
+                   : fmt::format("Fails in \"{}\": {}", outcome->name, reason_with_demand(cell));
   if (cell.errors_before > 0)
     line += fmt::format("; {} errors while it adapts", format_percent(cell.errors_before));
   return line;

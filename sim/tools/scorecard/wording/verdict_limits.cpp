@@ -47,31 +47,20 @@ std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card
       notes.large_keys_store_more ? "; a lasting large key also fills a disk (see `largest`)" : "");
 }
 
-ScatterLimit growth_limit_of(const Ranking& ranking, const ScoredDesign& design) {
-  ScatterLimit limit;
-  for (std::size_t c = 0; c < design.cells.size(); ++c) {
-    const ScorecardCell& cell = design.cells[c];
-    const double share = cell.point ? ranking.points[*cell.point].mean(kScatterUtilization) : 0;
-    if (share > 0 && cell.max_utilization / share < limit.load_factor)
-      limit = {cell.max_utilization / share, c};
-  }
-  return limit;
-}
-
-std::string growth_line(const Ranking& ranking, const Scorecard& card,
-                        std::span<const std::string> names) {
-  constexpr double kMaxRelevantGrowth = 30;
-  const ScatterLimit limit = growth_limit_of(ranking, card.designs[card.chosen]);
-  if (limit.load_factor > kMaxRelevantGrowth) return {};
-  const auto better = std::ranges::find_if(card.order, [&](std::size_t d) {
-    return card.designs[d].has_headroom() &&
-           growth_limit_of(ranking, card.designs[d]).load_factor > kMaxRelevantGrowth;
-  });
+std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
+  if (!notes.growth_limit || notes.growth_limit->design != card.designs[card.chosen].values)
+    return {};
+  const GrowthLimit& limit = *notes.growth_limit;
+  const ResourceDescription& resource = description_of(limit.resource);
+  const std::string cause =
+      !resource.setting.empty() ? resource.phrase() + " does not grow with them"
+      : limit.is_on_every_node  ? "scatter-gathers load every node"
+                                : fmt::format("a hot key loads one {}", resource.noun);
   return fmt::format(
-      "Growth: scatter-gathers take a share of every node, so more nodes stop helping at about "
-      "{:.2g}x this load (estimate, in \"{}\"){}",
-      limit.load_factor, card.challenges[limit.challenge],
-      better == card.order.end() ? "" : "; beyond that, test " + names[*better]);
+      "Growth: more nodes stop helping at {} {:.2g}x this load, because {} in \"{}\" (measured on "
+      "{} nodes{}; strengths stay shares of the load)",
+      limit.is_lower_bound ? "no less than" : "about", limit.load_factor, cause, limit.challenge,
+      limit.nodes, limit.fails_on_these_nodes ? ", where it already fails" : "");
 }
 
 std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
@@ -94,7 +83,10 @@ std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
 std::string cache_count_line(const Scorecard& card) {
   const ScoredDesign& design = card.designs[card.chosen];
   const ScorecardCell& cell = design.cells[design.limiting];
-  if (!cell.is_limited_by_caches() || !(cell.utilization > cell.max_utilization)) return {};
+  const ResourceKind limit = cell.needs.highest().resource;
+  if ((limit != ResourceKind::caches && limit != ResourceKind::cache_network) ||
+      cell.needs.has_headroom(cell.wanted_headroom))
+    return {};
   return fmt::format("Caches: the limit is the {}; store.caches.count adds more",
                      format_counted_noun(cell.run->metrics[kCacheMachineCount], "cache machine"));
 }

@@ -14,14 +14,8 @@ std::string strengths_line(const Scorecard& card);
 std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card,
                                 std::span<const std::string> names);
 
-struct ScatterLimit {
-  double load_factor{kInfinite};  ///< at which the seeks of scatter-gathers alone take the headroom
-  std::size_t challenge{};
-};
-ScatterLimit growth_limit_of(const Ranking& ranking, const ScoredDesign& design);
-/// Names an alternative only if it has headroom, and no such limit within reach.
-std::string growth_line(const Ranking& ranking, const Scorecard& card,
-                        std::span<const std::string> names);
+/// The load up to which more nodes keep the chosen design's headroom, if Growth found a limit.
+std::string growth_line(const ProblemNotes& notes, const Scorecard& card);
 
 /// Names the simpler designs that only just lack headroom under one seed.
 std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,

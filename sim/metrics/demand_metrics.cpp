@@ -1,0 +1,133 @@
+#include "sim/metrics/demand_metrics.h"
+
+#include <cmath>
+#include <cstddef>
+
+#include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/headroom.h"
+
+namespace shardsim {
+
+namespace {
+
+void describe_peak_demand(const Demand& demand, MetricSink& sink) {
+  ResourceNeeds needs;
+  for (const ResourceDescription& r : kResourceKinds)
+    needs.demand[r.kind] = std::fmax(demand.resources[r.kind].without_streaming, 0);
+  const ResourceNeed peak = needs.highest();
+  sink.number("peak", peak.demand,
+              "The highest demand on any resource, without the streaming of moves. The rest is the "
+              "headroom.");
+  sink.called("the demand on the most loaded resource", "demand");
+  sink.in_percent();
+  sink.text("resource", description_of(peak.resource).name, "That resource; see `resources`.");
+  sink.text("measured_by", demand.is_of_ample_run ? "ample_capacity" : "utilization",
+            "utilization: the run's own. ample_capacity: that of the same requests and faults on "
+            "machines on which nothing queues.");
+  sink.integer("is_lower_bound", demand.bound == DemandBound::lower ? 1 : 0,
+               "1 if saturation or a quota caps the demand and its imbalance.");
+  sink.integer("is_upper_bound", demand.bound == DemandBound::upper ? 1 : 0,
+               "1 if the design needs less, since queues let it coalesce more reads, or since it "
+               "had not yet adapted.");
+}
+
+void describe_demand_by_resource(const Demand& demand, MetricSink& sink) {
+  std::vector<ResourceKind> present;
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (!std::isnan(demand.resources[r.kind].max)) present.push_back(r.kind);
+  }
+  sink.map(
+      "resources", "<resource>", present,
+      "Those that the cluster has of cpu, core, disk, outbound, inbound, routers, consumer, "
+      "row_lock, capacity, key_rate, caches, cache_network, disk_space and memory_space.",
+      [](ResourceKind kind) { return description_of(kind).name; },
+      [&](ResourceKind kind) {
+        const DemandOnResource& own = demand.resources[kind];
+        sink.number("max", own.max, "The demand on the most loaded instance.");
+        sink.called("the max demand on <resource>", "max <resource> demand");
+        sink.in_percent();
+        sink.number("mean", own.mean, "The mean over the instances.");
+        sink.called("the mean demand on <resource>", "mean <resource> demand");
+        sink.in_percent();
+        sink.number("without_streaming", own.without_streaming,
+                    "The max without the work that streams the data of moves.");
+        sink.in_percent();
+      });
+}
+
+void describe_demand_by_origin(const Demand& demand, MetricSink& sink) {
+  sink.object("cpu", "The parts of the nodes' mean CPU demand.", [&] {
+    sink.number("operations", demand.operations, "Requests, and the work that they cause later.");
+    sink.called("the CPU demand of operations", "CPU for operations");
+    sink.in_percent();
+    sink.number("background", demand.background, "Compaction, snapshots, retention and repair.");
+    sink.called("the CPU demand of background work", "CPU for background");
+    sink.in_percent();
+    sink.number("streaming", demand.streaming,
+                "The data of joins, leaves, rebuilds and balancers.");
+    sink.called("the CPU demand of streaming", "CPU for streaming");
+    sink.in_percent();
+  });
+  sink.map(
+      "ops", "<operation>", demand.by_operation,
+      "The nodes' work per request, including what follows the reply, such as index writes.",
+      [](const OperationDemand& operation) { return operation.name; },
+      [&](const OperationDemand& operation) {
+        sink.number("replica_reads", operation.replica_reads,
+                    "Records read and ranges sought, over all replicas.");
+        sink.called("the replica reads per <operation>", "<operation> replica reads");
+        sink.number("replica_writes", operation.replica_writes,
+                    "Records written, over all replicas.");
+        sink.called("the replica writes per <operation>", "<operation> replica writes");
+        sink.number("cpu_us", operation.cpu_us, "CPU time on cores of speed 1.");
+        sink.called("the CPU time per <operation>", "<operation> CPU time");
+        sink.number("partitions_touched", operation.partitions_touched, "The mean fan-out.");
+        sink.called("the fan-out of <operation> without overload", "<operation> fan-out");
+      });
+  std::vector<std::size_t> charged;
+  for (std::size_t cost = 0; cost < demand.cost_shares.size(); ++cost) {
+    if (demand.cost_shares[cost] > 0) charged.push_back(cost);
+  }
+  sink.map(
+      "costs", "<cost>", charged,
+      "The settings of /cluster/node/service that were charged, `statements` for priced SQL, and "
+      "`maintenance` for compaction, snapshots, roll-ups and retention.",
+      [](std::size_t cost) { return kServiceCostNames[cost]; },
+      [&](std::size_t cost) {
+        sink.number("cpu_fraction", demand.cost_shares[cost], "Its share of the nodes' CPU time.",
+                    kFraction);
+        sink.called("the share of <cost> in the CPU time", "<cost> share");
+      });
+}
+
+}  // namespace
+
+void describe_demand(const Demand& demand, MetricSink& sink) {
+  describe_peak_demand(demand, sink);
+  sink.number("max_over_mean", demand.imbalance,
+              "Load imbalance (max/mean) of the CPU demand, over the nodes of "
+              "hotspot.serving_nodes.",
+              kAtLeastOne);
+  sink.called("the load imbalance (max/mean)", "demand max/mean");
+  sink.number("requests_max_over_mean", demand.request_imbalance,
+              "Imbalance (max/mean) of the requests that the nodes are offered.", kAtLeastOne);
+  sink.called("the imbalance of the offered requests", "offered request imbalance");
+  describe_demand_by_resource(demand, sink);
+  describe_demand_by_origin(demand, sink);
+  sink.object_if(
+      demand.is_of_ample_run, "node", "Present only if the demand differs from hotspot.node.",
+      [&] { describe_load_distribution(demand.node_cpu, {}, "CPU demand of a node.", sink); });
+  sink.object_if(demand.added_bytes_per_day > 0, "growth", "Present only if records accumulate.",
+                 [&] {
+                   sink.number("daily_bytes", demand.added_bytes_per_day,
+                               "The data that a day's inserts add, with all replicas.");
+                   sink.called("the data added per day", "added per day");
+                   sink.number("history_days", demand.history_days,
+                               "The days of inserts that fill the first disk, or the memory of an "
+                               "in-memory database; null if the space is unlimited.");
+                   sink.called("the days of history that fit", "days of history");
+                   sink.more_is_better();
+                 });
+}
+
+}  // namespace shardsim

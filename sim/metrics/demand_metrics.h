@@ -1,0 +1,57 @@
+#pragma once
+// A result's `demand`: what its load needs of each resource, as a share of the capacity. Unlike
+// utilization, it does not stop at 100%. Nothing here uses files, threads or exceptions.
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/work_counters.h"
+#include "sim/metrics/metric_sink.h"
+#include "sim/metrics/resource_kinds.h"
+
+namespace shardsim {
+
+inline constexpr const char* kDemandDescription =
+    "What the load needs of each resource, as a share of its capacity. It may exceed 1.";
+
+enum class DemandBound : std::uint8_t { none, lower, upper };
+
+/// The demand on one kind of resource; unknown if the cluster has none.
+struct DemandOnResource {
+  double max{kUnknown};
+  double mean{kUnknown};
+  double without_streaming{kUnknown};  ///< of the instance on which that is highest
+};
+
+/// The work per request of one operation, including the work that follows its reply.
+struct OperationDemand {
+  std::string name{};
+  double replica_reads{kUnknown};
+  double replica_writes{kUnknown};
+  double cpu_us{kUnknown};
+  double partitions_touched{kUnknown};
+};
+
+struct Demand {
+  bool is_of_ample_run{};
+  DemandBound bound{};
+  PerResource<DemandOnResource> resources{};
+  double imbalance{kUnknown};
+  double request_imbalance{kUnknown};
+  std::vector<double> node_cpu{};  ///< by node
+  // The parts of the mean CPU demand.
+  double operations{kUnknown};
+  double background{kUnknown};
+  double streaming{kUnknown};
+  std::vector<OperationDemand> by_operation{};
+  std::array<double, kServiceCostNames.size()> cost_shares{};  ///< of the nodes' CPU time
+  double added_bytes_per_day{kUnknown};
+  double history_days{kUnknown};
+};
+
+/// Emits the members of `demand`.
+void describe_demand(const Demand& demand, MetricSink& sink);
+
+}  // namespace shardsim

@@ -1,0 +1,46 @@
+#include "sim/metrics/headroom.h"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <string_view>
+
+#include "sim/metrics/headline_metrics.h"
+
+namespace shardsim {
+
+namespace {
+
+ResourceNeed highest_need(const ResourceNeeds& needs, bool counts_space) {
+  ResourceNeed highest;
+  for (const ResourceDescription& r : kResourceKinds) {
+    if ((counts_space || !r.is_space()) && needs.demand[r.kind] > highest.demand)
+      highest = {r.kind, needs.demand[r.kind]};
+  }
+  return highest;
+}
+
+}  // namespace
+
+ResourceNeed ResourceNeeds::highest() const { return highest_need(*this, true); }
+ResourceNeed ResourceNeeds::highest_load() const { return highest_need(*this, false); }
+
+ResourceNeeds resource_needs_in(const Numbers& metrics) {
+  const auto value_of = [&](std::string_view metric) {
+    const auto found = metrics.find(metric);
+    return found == metrics.end() ? 0 : std::fmax(found->second, 0);
+  };
+  const bool has_demand = metrics.contains(kPeakDemand);
+  ResourceNeeds needs;
+  for (const ResourceDescription& r : kResourceKinds) {
+    needs.demand[r.kind] =
+        has_demand
+            ? value_of(fmt::format("{}resources/{}/without_streaming", kDemandMetrics, r.name))
+            : value_of(r.utilization);
+  }
+  if (has_demand && value_of(kDemandIsCapped) > 0) needs.bound = DemandBound::lower;
+  if (value_of("/metrics/demand/is_upper_bound") > 0) needs.bound = DemandBound::upper;
+  return needs;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,175 @@
+#include "sim/scenario/excess_demand.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "sim/cluster/system_report.h"
+#include "sim/metrics/design_checks.h"
+#include "sim/scenario/certain_overload.h"
+#include "sim/scenario/demand.h"
+#include "sim/scenario/demand_meter.h"
+#include "sim/scenario/demand_run.h"
+#include "sim/scenario/run.h"
+#include "sim/scenario/sample_plan.h"
+#include "sim/scenario/scenario.h"
+#include "sim/scenario/time_scales.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The time from which neither the load nor the cluster changes during the run.
+Duration time_of_last_change(const Scenario& scenario, const TimeScales& scales,
+                             const Workload& workload) {
+  if (!scenario.faults.empty() || scales.has_changing_rate() || workload.length())
+    return Duration::max();
+  Duration last{};
+  const auto add = [&](Duration at, Duration later) {
+    if (at >= scenario.duration) return;
+    last = std::max(last, later < scenario.duration - at ? at + later : at);
+  };
+  for (const TimedChange& change : scales.changes) {
+    add(change.at, change.lasts.value_or(Duration{0}));
+    add(change.at, std::min(change.ramp, scenario.duration - change.at - Duration{1}));
+  }
+  for (const EventConfig& event : scenario.events)
+    add(event.at, event.lasting.value_or(Duration{0}));
+  // Extra requests begin with the challenge.
+  if (scenario.challenge.on && !workload.needs_every_request().empty())
+    add(scenario.challenge.at, {});
+  return last;
+}
+
+class AmpleRun {
+ public:
+  AmpleRun(const Scenario& scenario, const OverloadedRun& overloaded)
+      : scenario_(scenario),
+        overloaded_(overloaded),
+        workload_(build_scenario_workload(scenario)),
+        run_(scenario, *workload_, ample_cluster_config(scenario.cluster), scenario.clients.timeout,
+             DemandRun::Faults::of_scenario) {}
+
+  std::optional<Demand> measure() {
+    const TimeScales scales = time_scales_of(scenario_);
+    const Duration steady_from = time_of_last_change(scenario_, scales, *workload_);
+    if (overloaded_.is_sampled && steady_from > scenario_.warmup) return {};
+    const double precise_events = max_events_for_queues(scenario_.cluster.nodes);
+    // An overloaded cell may end after little more than half of its time.
+    const double full_events = std::max(precise_events, 2 * overloaded_.events);
+    run_.start_mix({});
+    if (!advance(scenario_.warmup, full_events) && run_.elapsed() < steady_from) return {};
+    begin_window();
+    const bool is_stationary = is_time_invariant(scenario_, *workload_) && !scales.has_stalls &&
+                               scales.rhythm == Duration{0} && steady_from <= from_;
+    const bool is_complete = advance(from_ + scenario_.duration - scenario_.warmup,
+                                     is_stationary ? precise_events : full_events);
+    if (is_out_of_memory_ || (!is_complete && steady_from > from_)) return {};
+    Demand demand = demand_in_window();
+    if (demand.bound == DemandBound::none && from_ < scenario_.warmup &&
+        scales.adapts_in > from_ - steady_from)
+      demand.bound = DemandBound::upper;
+    return demand;
+  }
+
+ private:
+  /// False if the run has spent these events or its memory before it reaches `time`.
+  bool advance(Duration time, double max_events) {
+    constexpr double kLooks = 32;
+    const double last_event = run_.events() + max_events;
+    for (Duration step = std::chrono::microseconds{100}; run_.elapsed() < time;) {
+      is_out_of_memory_ = excess_of_request_memory(run_.cluster()).has_value();
+      if (is_out_of_memory_ || run_.events() > last_event) return false;
+      const double before = run_.events();
+      run_.send_mix_until(std::min(time, run_.elapsed() + step));
+      if (run_.events() - before < max_events / kLooks) step *= 2;
+      if (overloaded_.poll) overloaded_.poll();
+    }
+    return true;
+  }
+
+  void begin_window() {
+    from_ = run_.elapsed();
+    run_.end_warmup();
+    meter_.begin();
+    outcomes_before_.assign(run_.outcomes().begin(), run_.outcomes().end());
+    for (std::uint32_t i = 0; i < run_.cluster().size(); ++i)
+      counters_before_.push_back(run_.cluster().counters_as_member(NodeId{i}));
+  }
+
+  /// The ample cluster has no pauses, which take this share of a real node's time.
+  double paused_share() const {
+    const PausesConfig& pauses = scenario_.cluster.node.pauses;
+    return pauses.on ? seconds(pauses.length.mean()) / seconds(pauses.every) : 0;
+  }
+
+  NodeLoads node_loads() const {
+    const Cluster& cluster = run_.cluster();
+    const double overprovisioning = cluster.config().node.contention.overprovisioning;
+    const Time now = kStart + run_.elapsed();
+    NodeLoads loads{.joined = run_.join_times()};
+    for (std::uint32_t i = 0; i < cluster.size(); ++i) {
+      const NodeId node{i};
+      const NodeCounters before =
+          i < counters_before_.size() ? counters_before_[i] : NodeCounters{};
+      const NodeCounters after = cluster.counters_as_member(node);
+      const double member_s = std::max(seconds(std::min(now, cluster.time_when_node_left(node)) -
+                                               std::max(kStart + from_, loads.joined[i])),
+                                       0.0);
+      loads.busy_s.push_back(seconds(Duration{after.busy_ns - before.busy_ns}) /
+                             (1 - paused_share()));
+      loads.capacity_s.push_back(member_s * cluster.core_count(node) / overprovisioning);
+      loads.requests.push_back(static_cast<double>(after.requests - before.requests));
+      loads.weights.push_back(cluster.placement_member(node).weight * member_s);
+    }
+    return loads;
+  }
+
+  Demand demand_in_window() const {
+    const SystemReport report = run_.system_report();
+    DemandWindow window{
+        .length_s = seconds(run_.elapsed() - from_), .nodes = node_loads(), .report = report};
+    for (std::size_t i = 0; i < outcomes_before_.size(); ++i) {
+      const DemandRun::Outcomes& before = outcomes_before_[i];
+      const DemandRun::Outcomes& after = run_.outcomes()[i];
+      window.operations.push_back({std::string{scenario_.operations()[i].name},
+                                   after.offered - before.offered,
+                                   ratio(after.partitions_touched - before.partitions_touched,
+                                         after.successes - before.successes)});
+    }
+    Demand demand = meter_.measure(window);
+    demand.is_of_ample_run = true;
+    DemandOnResource& core = demand.resources[ResourceKind::core];
+    for (double* share : {&core.max, &core.mean, &core.without_streaming})
+      *share /= 1 - paused_share();
+    if (report.rate_limited_s > 0) {
+      const double used = report.rate_limited_s / window.length_s;
+      demand.resources[ResourceKind::key_rate] = {used, used, used};
+    }
+    const CapacityCounters& quota = report.capacity;
+    if (ratio(quota.throttled, quota.admitted) > kUsualFailures) demand.bound = DemandBound::lower;
+    return demand;
+  }
+
+  const Scenario& scenario_;
+  const OverloadedRun& overloaded_;
+  std::unique_ptr<Workload> workload_;
+  DemandRun run_;
+  DemandMeter meter_{run_.cluster(), run_.system(), scenario_.cluster};
+  Duration from_{};
+  std::vector<NodeCounters> counters_before_;
+  std::vector<DemandRun::Outcomes> outcomes_before_;
+  bool is_out_of_memory_{};
+};
+
+}  // namespace
+
+std::optional<Demand> measure_excess_demand(const Scenario& scenario,
+                                            const OverloadedRun& overloaded) {
+  return AmpleRun{scenario, overloaded}.measure();
+}
+
+}  // namespace shardsim

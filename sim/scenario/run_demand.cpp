@@ -1,0 +1,138 @@
+#include "sim/scenario/run_demand.h"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/design_checks.h"
+#include "sim/metrics/metric_sinks.h"
+#include "sim/metrics/metrics.h"
+#include "sim/metrics/utilization_levels.h"
+#include "sim/scenario/challenge_watch.h"
+#include "sim/scenario/demand_meter.h"
+#include "sim/scenario/excess_demand.h"
+#include "sim/scenario/scenario.h"
+#include "sim/scenario/stored_space.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Whether a run shows no more than 100% of a resource. Consumers and quotas count what they are
+/// offered.
+bool is_capped_by_capacity(const ResourceDescription& r) {
+  return !r.is_quota() && !r.is_space() && r.kind != ResourceKind::consumer;
+}
+
+/// Some work counts when it is queued, and so can exceed the capacity.
+void cap_at_capacity(Demand& demand) {
+  for (const ResourceDescription& r : kResourceKinds) {
+    DemandOnResource& own = demand.resources[r.kind];
+    if (!is_capped_by_capacity(r)) continue;
+    for (double* share : {&own.max, &own.mean, &own.without_streaming}) {
+      if (*share > 1) *share = 1;
+    }
+  }
+}
+
+/// A machine is overloaded if requests alone saturate it, if it turns jobs away, or if requests
+/// fail while it is saturated. Streaming may saturate it without harm.
+bool has_overloaded_machine(const MetricsInput& input, const Demand& demand) {
+  double with_streaming = input.peak.utilization;
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (!is_capped_by_capacity(r)) continue;
+    if (demand.resources[r.kind].without_streaming > kSaturated) return true;
+    with_streaming = std::fmax(with_streaming, demand.resources[r.kind].max);
+  }
+  std::uint64_t jobs = 0;
+  std::uint64_t turned_away = 0;
+  for (std::uint32_t i = 0; i < input.recorder->node_count(); ++i) {
+    const NodeCounters counters = input.recorder->counters(NodeId{i});
+    jobs += counters.jobs;
+    turned_away += counters.rejected + counters.shed;
+  }
+  const OperationRecord all = merged_operation_record(*input.recorder);
+  return ratio(turned_away, jobs) > kUsualFailures ||
+         (with_streaming > kSaturated && ratio(all.failed(), all.offered) > kUsualFailures);
+}
+
+/// What an ample run does not measure stays that of the served one.
+void complete_from_served(Demand& ample, const Demand& served) {
+  for (const ResourceDescription& r : kResourceKinds) {
+    DemandOnResource& own = ample.resources[r.kind];
+    const DemandOnResource& known = served.resources[r.kind];
+    if (!is_capped_by_capacity(r) && !(own.max >= known.max) && !std::isnan(known.max)) own = known;
+  }
+  ample.added_bytes_per_day = served.added_bytes_per_day;
+  ample.history_days = served.history_days;
+}
+
+}  // namespace
+
+ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
+                           const DemandMeter& meter) {
+  const Recorder& recorder = *input.recorder;
+  DemandWindow window{.length_s = seconds(recorder.measurement_duration()),
+                      .nodes = collect_node_loads(recorder, input.bandwidth),
+                      .report = input.system};
+  for (std::size_t i = 0; i < recorder.operation_count(); ++i) {
+    const OperationRecord& record = recorder.operation(OperationId{static_cast<std::uint8_t>(i)});
+    window.operations.push_back({recorder.setup().operations[i],
+                                 static_cast<double>(record.offered),
+                                 ratio(record.partitions_touched, record.completed())});
+  }
+  ServedDemand served{.demand = meter.measure(window), .is_open_loop = input.has_rate};
+  Demand& demand = served.demand;
+  cap_at_capacity(demand);
+  if (const double used = key_rate_utilization(input); std::isfinite(used))
+    demand.resources[ResourceKind::key_rate] = {used, used, used};
+  add_space_demand(scenario.cluster, input.system, demand);
+  const CapacityCounters& quota = input.system.capacity;
+  if (served.is_open_loop && ratio(quota.throttled, quota.admitted) > kUsualFailures)
+    demand.bound = DemandBound::lower;
+  served.is_overloaded = has_overloaded_machine(input, demand);
+  served.coalesces = std::ranges::any_of(
+      input.system.mitigations, [](const MitigationCounters& m) { return m.coalesced > 0; });
+  return served;
+}
+
+void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& served) {
+  for (const ResourceDescription& r : kResourceKinds) {
+    DemandOnResource& own = served.demand.resources[r.kind];
+    const double later = challenge.later_peaks()[r.kind];
+    if (later == 0 || later <= own.max) continue;
+    own.without_streaming = later - std::fmax(own.max - own.without_streaming, 0);
+    own.max = later;
+  }
+  cap_at_capacity(served.demand);
+  const ChallengeMetrics run = challenge.measured();
+  const std::optional<Saturation>& overload = run.seen.overload;
+  served.is_overloaded = !judge_challenge(run).holds() &&
+                         (served.is_overloaded ||
+                          (overload && is_capped_by_capacity(description_of(overload->resource))));
+}
+
+std::string demand_json(const Scenario& scenario, ServedDemand served, const OverloadedRun* run) {
+  Demand& demand = served.demand;
+  if (served.is_overloaded && served.is_open_loop) {
+    demand.bound = DemandBound::lower;
+    // An autoscaler would see no load on ample machines.
+    const bool can_measure = run != nullptr && !scenario.cluster.autoscaling.on;
+    std::optional<Demand> ample =
+        can_measure ? measure_excess_demand(scenario, *run) : std::nullopt;
+    if (ample) {
+      complete_from_served(*ample, demand);
+      if (served.coalesces && ample->bound == DemandBound::none) ample->bound = DemandBound::upper;
+      demand = std::move(*ample);
+    }
+  }
+  JsonSink sink;
+  describe_demand(demand, sink);
+  return sink.take();
+}
+
+}  // namespace shardsim

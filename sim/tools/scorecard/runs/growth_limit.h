@@ -1,0 +1,17 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "sim/tools/config/config_file.h"
+#include "sim/tools/ranking/ranking.h"
+
+namespace shardsim {
+
+/// Repeats the recommended design's challenges without events on ten times the nodes, at today's
+/// load. The demand that this hardly lowers grows with the load at any cluster size, and gives the
+/// limit. Nullopt if no such limit is near, on a large cluster, and unless is_whole_scorecard().
+std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ranking& ranking,
+                                             std::uint32_t jobs);
+
+}  // namespace shardsim
