@@ -35,6 +35,11 @@ def _read_json(path: Path) -> dict[str, Any]:
     return data
 
 
+def _metrics_with_demand(result: dict[str, Any]) -> dict[str, Any]:
+    """The commands address a result's `demand` as a group of its metrics. Earlier releases wrote none."""
+    return dict(result["metrics"]) | ({"demand": result["demand"]} if "demand" in result else {})
+
+
 class Report(PosixPath):
     """The path of an HTML report. A notebook displays the page itself."""
 
@@ -164,11 +169,16 @@ class RunResult(Result):
         """The metrics as nested dicts."""
         return dict(self.data["metrics"])
 
+    @property
+    def demand(self) -> dict[str, Any]:
+        """The demand on each resource, which may exceed 1, and its parts. Empty for results of earlier releases."""
+        return dict(self.data.get("demand", {}))
+
     def _runs(self) -> Iterator[tuple[Row, Row, dict[str, Any]]]:
         row = {"file": self.path.name, "seed": self.data["seed"], "config_hash": self.data["config_hash"]}
         if searched := self.data.get("carried_per_s"):
             row |= _tables.scalars({"hotspot.carried_per_s": searched[0]})
-        yield row, {"seed": row["seed"]}, self.metrics
+        yield row, {"seed": row["seed"]}, _metrics_with_demand(self.data)
 
     def _points(self) -> DataFrame:
         metrics = self.runs.drop(columns=["file", "seed", "config_hash"]).select_dtypes("number")
@@ -201,7 +211,7 @@ class SweepResult(Result):
         key_columns = list(index.columns[: list(index.columns).index("seed") + 1])
         for record in index.to_dict("records"):
             row = {str(name): value for name, value in record.items()}
-            metrics = {} if row["error"] else _read_json(self.path / row["file"])["metrics"]
+            metrics = {} if row["error"] else _metrics_with_demand(_read_json(self.path / row["file"]))
             yield row, {name: row[name] for name in key_columns}, metrics
 
 

@@ -26,9 +26,10 @@ _SHORT_NAMES = {
     "p99": ["requests.latency_us.p99"],
     "errors": ["requests.latency_us.never_fraction"],
     "max_cpu": ["hotspot.node.max"],
-    "imbalance": ["hotspot.serving_nodes.max_over_mean", "hotspot.node.max_over_mean"],
+    "imbalance": ["demand.max_over_mean", "hotspot.serving_nodes.max_over_mean", "hotspot.node.max_over_mean"],
     "data_moved": ["rebalance.keys_moved_over_all"],
     "stale_reads": ["replication.stale_fraction"],
+    "demand": ["demand.peak"],
 }
 
 
@@ -121,6 +122,10 @@ def _strength_columns(strength: Mapping[str, Any]) -> Row:
     return {"strength": strength.get("set", strength.get("text", "")), "strength_value": _cell(strength.get("value"))}
 
 
+def _imbalance_of_demand(measurements: list[Row]) -> Any:
+    return next((_cell(m.get("demand")) for m in measurements if m["metric"].endswith("/max_over_mean")), math.nan)
+
+
 def scored_design_rows(summary: Mapping[str, Any]) -> list[Row]:
     """One row per scorecard and design. Results of earlier releases have no measurements."""
     return [
@@ -128,6 +133,7 @@ def scored_design_rows(summary: Mapping[str, Any]) -> list[Row]:
         | {"recommended": design["name"] == card["recommended"]}
         | {name: _cell(design.get(name)) for name in ("holds", "headroom", "limiting_challenge", "growth_limit")}
         | {_dotted(measured["metric"]): _cell(measured["value"]) for measured in design.get("measurements", [])}
+        | {"demand.max_over_mean": _imbalance_of_demand(design.get("measurements", []))}
         for card in summary.get("scorecards", [])
         for design in card["designs"]
     ]
@@ -142,6 +148,7 @@ def scorecard_rows(summary: Mapping[str, Any]) -> list[Row]:
         | {name: _cell(cell.get(name)) for name in ("utilization", "errors", "errors_before")}
         | {"recommended": design["name"] == card["recommended"], "file": cell.get("file", "")}
         | _strength_columns(card.get("strengths", {}).get(cell["challenge"], {}))
+        | {"demand": _cell(cell.get("demand"))}
         for card in summary.get("scorecards", [])
         for design in card["designs"]
         for cell in design["cells"]

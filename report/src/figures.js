@@ -133,7 +133,7 @@ function allOf(whole, withRepeats) {
 
 /** What the figures of a single run are about: the metrics of which they say more. */
 const subjects = {
-  nodes: /\/hotspot\/(node|storage)/,
+  nodes: /\/hotspot\/(node|storage)|\/demand\/max_over_mean/,
   latency: /\/latency_us\//,
   moved: /\/rebalance\//,
   timeline: /\/(failed|availability|goodput)/,

@@ -17,7 +17,7 @@ const limits = {
 /** The load of the hottest node. Of thousands of nodes `loads` has only quantiles, below the hottest. */
 function hottestLoad({ nodes, metrics }) {
   if (!nodes.quantiles) return nodes.loads[0];
-  const most = numberOf(metrics?.['/metrics/hotspot/node/max_over_mean']?.value);
+  const most = numberOf(nodes.demand ?? metrics?.['/metrics/hotspot/node/max_over_mean']?.value);
   return Math.max(nodes.loads[0], most || 0);
 }
 

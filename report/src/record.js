@@ -159,11 +159,10 @@ const questionOf = ({ question, points }) =>
  */
 export function recordOf(section, figures) {
   const { verdicts, lines, authored } = statementsOf(section);
-  // Idle standbys inflate the imbalance of all nodes, so the record has only that of the serving ones.
-  const hasServing = section.metrics.some((m) => m.pointer === '/metrics/hotspot/serving_nodes/max_over_mean');
-  const metrics = metricsByAnswer(section).sorted.filter(
-    (m) => !hasServing || m.pointer !== '/metrics/hotspot/node/max_over_mean',
-  );
+  // Saturation caps the imbalance of utilization, and idle standbys inflate that of all nodes, so the record has the first of these.
+  const imbalances = ['demand', 'hotspot/serving_nodes', 'hotspot/node'].map((of) => `/metrics/${of}/max_over_mean`);
+  const imbalance = imbalances.find((pointer) => section.metrics.some((m) => m.pointer === pointer));
+  const metrics = metricsByAnswer(section).sorted.filter((m) => m.pointer === imbalance || !imbalances.includes(m.pointer));
   const own = metrics.length > 0 ? [resultsTable(section, metrics.slice(0, maxMetrics), 'Results')] : [];
   const events = section.event_effects ? [{ caption: 'Effect of each event', ...section.event_effects }] : [];
   const sizes = sizingTables(section);

@@ -63,7 +63,7 @@ function breakingPointOf({ breaking_point: point }, { name }) {
 function limitRows(card) {
   const growth = card.designs.map((d) => numberOf(d.growth_limit)).map((x) => (Number.isFinite(x) ? `${Number(x.toPrecision(2))}x` : ''));
   return [
-    { label: 'growth limit', texts: growth, means: 'the estimated multiple of this load at which scatter-gathers alone use up the headroom' },
+    { label: 'growth limit', texts: growth, means: 'the multiple of this load beyond which more nodes no longer restore the headroom' },
     { label: 'breaking point', texts: card.designs.map((d) => breakingPointOf(card, d)), means: 'settings that held with headroom, searched for one design' },
   ].filter(({ texts }) => texts.some(Boolean));
 }
@@ -97,12 +97,14 @@ function scorecardFigure(card) {
     reading: legendOf(card),
     isScorecard: true,
     rows: designs.flatMap((design) =>
-      design.cells.map(({ challenge, state, text, reason, utilization = null, resource = '', errors = null, errors_before = null }) => ({
+      design.cells.map(({ challenge, state, text, reason, utilization = null, resource = '', errors = null, errors_before = null, demand = null }) => ({
         design: design.name, challenge, state, text, reason, utilization, resource, errors, errors_before,
         strength: card.strengths?.[challenge]?.set ?? card.strengths?.[challenge]?.text ?? '',
         growth_limit: design.growth_limit ?? null,
         breaking_point: breakingPointOf(card, design),
         ...Object.fromEntries((design.measurements ?? []).map(({ metric, value }) => [metric.replace(/^\/metrics/, 'design').replaceAll('/', '.'), value])),
+        demand,
+        'design.demand.max_over_mean': design.measurements?.find(({ metric }) => metric.endsWith('/max_over_mean'))?.demand ?? null,
       })),
     ),
     draw: (view) => drawScorecard(designs, card.challenges, view),

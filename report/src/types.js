@@ -34,10 +34,10 @@
  * See sim/tools/scorecard/wording/scorecard_text.h. Only a cell with a result has the optional members.
  * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'skipped' | 'no_result', text: string, reason: string,
  *   point?: number, file?: string, seed?: number, seeds?: number, failed_seeds?: number, utilization?: number | null,
- *   resource?: string, errors?: number | null, errors_before?: number | null, values?: string }} ScorecardCell
+ *   resource?: string, errors?: number | null, errors_before?: number | null, demand?: number | null, values?: string }} ScorecardCell
  * @typedef {{ text: string, set?: string }} Strength
  * @typedef {{ name: string, headroom: number | null, limiting_challenge: string, cells: ScorecardCell[],
- *   measurements?: { label: string, metric: string, value: number | string | null, text: string }[],
+ *   measurements?: { label: string, metric: string, value: number | string | null, text: string, demand?: number | null }[],
  *   growth_limit?: number | string | null }} ScoredDesign
  * @typedef {{ title: string, challenges: string[], designs: ScoredDesign[], result: string, recommended: string | null,
  *   closest: string | null, verdict: string[], price: string, legend: string, measurements_legend?: string,

@@ -59,7 +59,7 @@ def test_design_has_headroom_at_its_breaking_point() -> None:
     peak = {"rate_factor": 4, "strength": {"name": "peak", "of": "rate_factor"}}
     mine = {"extends": str(CONFIG), "challenges": {"peak": peak}}
     result = shardsim.run(mine)
-    assert result.scorecard.iloc[-1, -2:].to_dict() == {"strength": "peak=4", "strength_value": 4}
+    assert result.scorecard.iloc[-1, -3:-1].to_dict() == {"strength": "peak=4", "strength_value": 4}
     point = result.breaking_point
     assert point and point["strengths"][0]["value"] > 4
     again = shardsim.run(mine, {strength["name"]: strength["value"] for strength in point["strengths"]}, quick=True)
