@@ -159,13 +159,13 @@ TEST(Advise, ReportsThroughputForClosedLoopClients) {
   EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
 }
 
-TEST(Advise, ReportsMaxCpuInsteadOfMaxThroughputIfConfigHasFaultEvents) {
+TEST(Advise, ReportsDemandInsteadOfMaxThroughputIfConfigHasFaultEvents) {
   const InFreshFolder folder{"advise_events"};
   const std::string text = advise_small(R"("workload": { "arrivals": { "rate": "1k/s" } },
     "events": [{ "at": "100ms", "slow": [1], "factor": 1.2 }])",
                                         "--verbose")
                                .out;
-  EXPECT_NE(text.find(": max CPU "), std::string::npos) << text;
+  EXPECT_NE(text.find(": demand "), std::string::npos) << text;
   EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
 }
 

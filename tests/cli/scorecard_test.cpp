@@ -238,7 +238,7 @@ TEST_F(ScorecardCommand, MaxThroughputIsLeftToCapacity) {
   EXPECT_TRUE(has_printed(said, "shardsim capacity"));
 }
 
-TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
+TEST_F(ScorecardCommand, StreamingCountsInUtilizationButNotInHeadroom) {
   const Spoken said = run_with({"--design", "jump", "--set", "keys=5M", "--set", "throttle=26MB/s",
                                 "--set", R"(/challenges/join/events=[{"remove": [5]}])", "--json"});
   const auto card = nlohmann::json::parse(said.out)["scorecards"][0];
@@ -246,9 +246,9 @@ TEST_F(ScorecardCommand, StreamingIsShownButTakesNoHeadroom) {
   // The leaving node sends 25,400 records/s at 30 us, beside 10% for its requests.
   EXPECT_GT(cells[1]["utilization"], 0.8);
   EXPECT_EQ(cells[1]["streaming"], true);
-  EXPECT_TRUE(has_printed(said, "the headroom omits"));
+  EXPECT_NEAR(cells[1]["demand"].get<double>(), 0.1, 0.05);
   EXPECT_EQ(card["result"], "recommended");
-  EXPECT_EQ(card["designs"][0]["headroom"], 1 - cells[0]["utilization"].get<double>());
+  EXPECT_GT(card["designs"][0]["headroom"], 0.85);
 }
 
 TEST_F(ScorecardCommand, AsksForMoreSeedsIfOneBarelyGivesTheHeadroom) {

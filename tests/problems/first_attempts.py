@@ -91,7 +91,7 @@ class FirstAttempts(CommandTest):
 
     def test_hint_for_the_load_after_a_join_ends_the_move(self):
         join = ["orders", "--design=by customer", "--challenge=join"]
-        hint = re.search("headroom; (--set .*?) shows the load", self.words("run", *join))[1]
+        hint = re.search("streaming; (--set .*?) shows the load", self.words("run", *join))[1]
         self.assertFalse(self.card(*join, *hint.split())["designs"][0]["cells"][0]["streaming"])
 
     def test_hint_for_an_unknown_challenge_takes_a_node_down(self):

@@ -141,7 +141,7 @@ class Shortcuts(CommandTest):
     def test_worst_cell_runs_in_full_under_every_seed(self):
         card = self.card(PROBLEM, "--quick", "--seeds=3", **FOUR_CORES)
         self.assertEqual(screened_challenges(card["designs"][1]), ["normal", "peak"])
-        self.assertTrue((self.folder / "r/index.csv").read_text().splitlines()[0].endswith(",screened"))
+        self.assertIn(",screened,demand.", (self.folder / "r/index.csv").read_text().splitlines()[0])
         self.assertIn('Recommended: "fast"',
                       self.words("sweep", PROBLEM, "--quick", "--seeds=3", "--merge", "--out=r", **FOUR_CORES))
 

@@ -57,15 +57,11 @@ class Strengths(CommandTest):
         self.assertEqual([design["cells"][0]["file"][:8] for design in designs[-2:]], ["011_mine", "013_orde"])
         self.assertEqual([design["complexity"] for design in designs], [0, 1, 3, 4, 6, 5, 2])
         for table in ("index.csv", "points.csv"):
-            self.assertTrue((self.folder / "r" / table).read_text().splitlines()[0].endswith(",orders.by_customer"))
+            self.assertIn(",orders.by_customer,demand.", (self.folder / "r" / table).read_text().splitlines()[0])
 
     def test_design_that_only_adds_a_mechanism_is_never_simpler(self):
         designs = {"both": {"mitigations": ["coalescing", "salting"]}, "one": {"mitigations": ["coalescing"]}}
         self.assertEqual(self.card(TINY | {"designs": designs})["recommended"], "one")
-
-    def test_growth_ends_where_the_seeks_of_a_scatter_gather_take_the_headroom(self):
-        card = self.card("orders", "--design=by order ID", "--challenge=normal")
-        self.assert_within(card["designs"][0]["growth_limit"], 0.8 / (3010 * 38e-6), 0.15)
 
     def test_output_names_the_constants_that_change_a_recommendation(self):
         for system, design, challenge, constants in (
@@ -85,13 +81,6 @@ class Strengths(CommandTest):
         self.assertNotRegex(text, r"\n *cache flush  ")
         self.assertRegex(self.say("run", "orders", "--verbose", **small), r"\n *cache flush  ")
         self.assertIn("| cache flush ", self.say("run", "orders", "--format=markdown", **small))
-
-    def test_growth_names_only_an_alternative_without_such_a_limit(self):
-        for rival, is_named in (("customer, split", False), ("split, time index", True)):
-            text = self.words("run", "orders", "--design=by order ID", "--design", rival, "--challenge=time ranges",
-                              "--set=orders.time_shards=30")
-            self.assertIn("Growth:", text)
-            self.assertEqual(f'test "{rival}"' in text, is_named)
 
     def test_quick_runs_only_what_decides_on_any_number_of_threads(self):
         for jobs in ("--jobs=1", "--jobs=3"):

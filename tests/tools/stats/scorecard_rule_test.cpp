@@ -86,18 +86,19 @@ TEST_F(ScorecardRule, WithoutHeadroomTheLeastLoadedIsTight) {
   EXPECT_EQ(card()["designs"][1]["limiting_challenge"], "normal");
 }
 
-TEST_F(ScorecardRule, ClosestHoldsMostOftenThenKeepsItsDataThenHasFewerErrors) {
+TEST_F(ScorecardRule, ClosestLacksOnlyHardwareAndHasFewerErrorsAtEqualDemand) {
   ChallengeMetrics loss = loaded(0.1);
-  loss.seen.loss = "acknowledged writes: 1";
+  loss.seen.losses = {{"acknowledged writes", 1}};
   add("fails twice", {loaded(0.3), loaded(1, 2), loaded(1, 2)});
   add("loses data", {loaded(0.3), loss, loaded(0.3)});
   add("many errors", {loaded(0.3), loaded(1, 500), loaded(0.3)});
   add("few errors", {loaded(0.3), loaded(0.3), loaded(1, 200)});
-  EXPECT_EQ(ranking().scorecards[0].order, (std::vector<std::size_t>{3, 2, 1, 0}));
+  EXPECT_EQ(ranking().scorecards[0].order, (std::vector<std::size_t>{0, 3, 2, 1}));
   EXPECT_TRUE(card()["recommended"].is_null());
   EXPECT_EQ(verdict(),
             (Words{"No design holds in all 3 challenges",
-                   R"(Closest: "few errors" fails in "join", where 20% of the requests fail)"}));
+                   R"(Closest: "fails twice" fails in "hot key", where 0.2% of the requests )"
+                   R"(fail; it also fails in "join")"}));
 }
 
 TEST_F(ScorecardRule, WorstSeedCounts) {
