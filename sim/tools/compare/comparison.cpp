@@ -351,10 +351,15 @@ class BaselineComparer {
                          : fmt::format("the {} common seeds are paired", common_seeds_));
   }
 
+  /// A capped imbalance is comparable only with that of utilization.
   bool has_excess_demand() const {
-    return std::ranges::any_of(points_, [](const std::vector<PointRuns>& points) {
-      return displayed_metric(points, kImbalance) == kDemandImbalance;
-    });
+    const auto is_capped = [](const StoredResults& result) {
+      return std::ranges::any_of(result.runs, is_imbalance_capped, &RunRecord::metrics);
+    };
+    return std::ranges::none_of(results_, is_capped) &&
+           std::ranges::any_of(points_, [](const std::vector<PointRuns>& points) {
+             return displayed_metric(points, kImbalance) == kDemandImbalance;
+           });
   }
 
   bool has_idle_nodes() const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cmath>
 #include <numeric>
 
 #include "sim/engine/error.h"
@@ -135,6 +136,11 @@ class StoredRuns {
     record.status = RunStatus::ok;
     if (run == 0) return;  // it supplies the suggestions for misspelled metrics
     std::vector<std::string> keep = store_.keep;
+    // Most workloads use few of their system's operations.
+    std::erase_if(keep, [&](const std::string& metric) {
+      return metric.starts_with("/metrics/ops/") && metric.ends_with("/never_fraction") &&
+             std::isnan(record.metrics[metric]);
+    });
     for (std::string& name : main_metrics(record.metrics.numbers())) {
       // main_metrics() lists an operation only if it had requests.
       if (name.ends_with("/completed"))

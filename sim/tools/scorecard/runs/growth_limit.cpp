@@ -22,7 +22,7 @@ constexpr std::uint32_t kLargerClusterFactor = 10;
 /// Beyond it, the larger cluster would take longer than the scorecard.
 constexpr std::uint32_t kMaxNodesForGrowth = 100;
 /// Few plans look further ahead, and noise dominates the low demands behind higher limits.
-constexpr double kMaxRelevantGrowth = 20;
+constexpr double kMaxRelevantGrowth = 10;
 
 /// With a demand of a + b / nodes, this says that a is most of it on the larger cluster.
 bool has_stopped_falling(double demand, double on_larger_cluster) {
