@@ -11,6 +11,7 @@
 #include "sim/config/json_value.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/values/hot_key_metrics.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/shown_metric.h"
 

@@ -21,8 +21,6 @@
 
 namespace shardsim {
 
-inline constexpr const char* kHottestKeyShare = "/metrics/hotspot/key/hottest/0/share";
-
 /// "with workspace, node 12 saturates first, …"; empty if the metrics show no cause.
 /// `writes` are the operations that write. `rival` replaces the best design that is clearly behind.
 std::string reason_for_ranking(const Ranking& ranking, const RankedGroup& group,

@@ -9,6 +9,7 @@
 #include <memory>
 #include <utility>
 
+#include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"

@@ -17,6 +17,7 @@
 #include "sim/tools/config/strengths.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 

@@ -7,6 +7,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/config/program_files.h"
 #include "sim/tools/values/result_members.h"
 
 namespace shardsim {

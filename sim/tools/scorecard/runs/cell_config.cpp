@@ -9,6 +9,7 @@
 
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
 
 namespace shardsim {

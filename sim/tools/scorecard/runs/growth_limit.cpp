@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/cluster/read_guarantees.h"
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"

@@ -11,6 +11,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
+#include "sim/tools/values/hot_key_metrics.h"
 
 namespace shardsim {
 

@@ -33,6 +33,15 @@ std::string peak_resource_text(const ScorecardCell& cell) {
                      whole_percent_used(cell));
 }
 
+/// Has no leaders if no designs compete.
+Contest contest_of_point(const Ranking& ranking, std::size_t point) {
+  for (const RankedGroup& group : ranking.groups) {
+    if (!ranking.conditions_only && std::ranges::count(group.order, point) > 0)
+      return group.comparison_that_decided_winner();
+  }
+  return {};
+}
+
 /// The failures of a cell, after the overload that causes them.
 std::string reason_with_demand(const ScorecardCell& cell) {
   return cell.is_overloaded() ? excess_demand_clause(cell.needs) + ": " + cell.reason : cell.reason;
@@ -327,20 +336,22 @@ std::string ScorecardText::adapting_line() const {
 std::string ScorecardText::best_by_metric_line() const {
   if (card_.designs.size() == 1) return capitalized(quoted_[0]) + " holds in " + scope();
   std::vector<std::pair<std::string, std::vector<std::size_t>>> outcomes;
-  const std::vector<std::string> by_point = design_outcomes(r_);
+
   for (std::size_t c = 0; c < card_.challenges.size(); ++c) {
     std::vector<std::size_t> leaders;
-    std::string result;
+    bool is_tie = false;
     for (const std::size_t d : designs_that_hold()) {
       const std::optional<std::size_t> point = card_.designs[d].cells[c].point;
-      if (!point || r_.flags[*point] != DesignFlag::none || by_point[*point] == "behind") continue;
+      if (!point || r_.flags[*point] != DesignFlag::none) continue;
+      const Contest contest = contest_of_point(r_, *point);
+      if (!contest.leaders.empty() && std::ranges::count(contest.leaders, *point) == 0) continue;
       leaders.push_back(d);
-      result = by_point[*point];
+      is_tie = !contest.leaders.empty() && contest.result == Contest::Result::tie;
     }
     const std::string subject = leaders.empty()       ? "no value"
                                 : leaders.size() == 1 ? design_list(leaders)
-                                : result == "tie"     ? "a tie of " + design_list(leaders)
-                                                  : "inconclusive between " + design_list(leaders);
+                                : is_tie              ? "a tie of " + design_list(leaders)
+                                         : "inconclusive between " + design_list(leaders);
     auto same = std::ranges::find(outcomes, subject, [](const auto& o) { return o.first; });
     if (same == outcomes.end()) same = outcomes.insert(same, {subject, {}});
     same->second.push_back(c);

@@ -1,0 +1,7 @@
+#pragma once
+
+namespace shardsim {
+
+inline constexpr const char* kHottestKeyShare = "/metrics/hotspot/key/hottest/0/share";
+
+}  // namespace shardsim
