@@ -93,7 +93,8 @@ class Parts(CommandTest):
         self.assertEqual(self.card(config, "--challenge=join", rate=600, **moving)["result"], "recommended")
         cpu = self.result(config, "plain", "join", rate=600, **moving)["demand"]["resources"]["cpu"]
         self.assertGreater(cpu["max"], 2 * cpu["without_streaming"])
-        self.assertEqual(self.card(config, "--challenge=join", rate=5100, keys="20M", throttle="100kB")["result"], "tight")
+        busy = self.card(config, "--challenge=join", rate=5100, keys="20M", throttle="100kB")
+        self.assertEqual(busy["result"], "tight")
 
 
 class Growth(CommandTest):

@@ -14,6 +14,7 @@
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/advise/advise.h"
+#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
