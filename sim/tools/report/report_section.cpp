@@ -106,6 +106,7 @@ Json displayed_metrics_json(const Json& points) {
   std::vector<std::string> metrics;
   std::vector<std::pair<std::string, std::vector<Json>>> columns;
   for (const auto& [metric, unused] : points[0].at("metrics").items()) {
+    if (metric == kDemandIsCapped) continue;  // it only qualifies the imbalance
     std::pair column{metric_label(metric), std::vector<Json>{}};
     for (const Json& point : points) {
       column.second.push_back(
