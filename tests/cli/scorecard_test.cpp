@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -248,7 +249,9 @@ TEST_F(ScorecardCommand, StreamingCountsInUtilizationButNotInHeadroom) {
   EXPECT_EQ(cells[1]["streaming"], true);
   EXPECT_NEAR(cells[1]["demand"].get<double>(), 0.1, 0.05);
   EXPECT_EQ(card["result"], "recommended");
-  EXPECT_GT(card["designs"][0]["headroom"], 0.85);
+  const double demand =
+      std::max(cells[0]["demand"].get<double>(), cells[1]["demand"].get<double>());
+  EXPECT_EQ(card["designs"][0]["headroom"], 1 - demand);
 }
 
 TEST_F(ScorecardCommand, AsksForMoreSeedsIfOneBarelyGivesTheHeadroom) {
