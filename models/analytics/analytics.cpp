@@ -111,7 +111,8 @@ Analytics::Analytics(const StoreConfig& store, const AnalyticsConfig& config,
       consumer_context_(config, cluster_, *this, counts_, input.workload.mean_value_size(),
                         input.seed) {
   consumer_context_.event_operation = operation_named("event");
-  events_.accumulate(input.workload, static_cast<double>(input.workload.mean_value_size().count));
+  events_.accumulate(input.workload, operation_named("event"),
+                     static_cast<double>(input.workload.mean_value_size().count));
   if (TableMitigations* const mitigations = events_.mitigations()) {
     mitigations->set_log_partitioner([this](const Key& key, std::uint32_t salt) {
       return log_.log_record_key(partitioner_.first_partition_of(key, salt), 0);

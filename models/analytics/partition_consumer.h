@@ -63,9 +63,8 @@ struct ConsumerContext {
   Cluster& cluster;
   ConsumerTables& tables;
   EventCounts& counts;
-  Bytes event_size;
-  OperationId event_operation{};  ///< the consumers' work counts toward it  ///< mean size of a
-                                  ///< stored event
+  Bytes event_size;               ///< mean size of a stored event
+  OperationId event_operation{};  ///< the consumers' work counts toward it
   RandomStream service;
   DistinctUsers users;
   RecentQuantile lateness;  ///< delay from event time to the log append

@@ -108,7 +108,8 @@ Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput
       audience_(graph_, users_, timelines_.shards(), config.most_followed),
       cache_(config.cache, cluster_) {
   tweets_.count_inserts_of(operation_named("post"));
-  tweets_.accumulate(input.workload, static_cast<double>(input.workload.mean_value_size().count));
+  tweets_.accumulate(input.workload, operation_named("post"),
+                     static_cast<double>(input.workload.mean_value_size().count));
   counts_.register_counters(cluster_.counters());
   cache_.register_counters(cluster_.counters());
   if (watched_)

@@ -38,6 +38,8 @@ class KvStore final : public ServiceByTable<KvStore> {
         keys_(input.workload),
         records_(add_table(kRecordsTable, keys_, input.workload.mean_value_size(),
                            KeyScheme{config.key_scheme, keys_.count()})) {
+    records_.accumulate(input.workload, operation_named("insert"),
+                        static_cast<double>(input.workload.mean_value_size().count));
     if (TableMitigations* mitigations = records_.mitigations())
       mitigations->set_range_scan(operation_named("scan"));
     if (CachedPages* pages = records_.cached_pages();

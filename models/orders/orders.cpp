@@ -162,7 +162,8 @@ void Orders::add_order_table(const Workload& customers, OrdersBy by, bool is_asy
   Table& table = add_table(name_of_order_table(config_, by), *past, customers.mean_value_size(),
                            layout.scheme());
   table.count_inserts_of(operation_named("place"));
-  table.accumulate(customers, static_cast<double>(customers.mean_value_size().count));
+  table.accumulate(customers, operation_named("place"),
+                   static_cast<double>(customers.mean_value_size().count));
   tables_.push_back({layout, std::move(past), &table, is_asynchronous});
 }
 

@@ -121,8 +121,9 @@ TimeSeries::TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config,
       maintenance_(points_, config_, input.workload.mean_value_size(), input.seed),
       lateness_(input.seed, Purpose::event) {
   cluster_.counters().add(counts_);
-  points_.accumulate(input.workload, static_cast<double>(input.workload.mean_value_size().count) *
-                                         config.write_devices / config.compression);
+  points_.accumulate(input.workload, operation_named("write"),
+                     static_cast<double>(input.workload.mean_value_size().count) *
+                         config.write_devices / config.compression);
   // `first_write: n` is simulated as n records, each with the full service time of a put.
   // In a write of many devices, an ordinary record costs only multi_put.
   ServiceConfig& costs = points_.shards().service_times();

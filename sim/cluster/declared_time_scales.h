@@ -16,7 +16,7 @@ namespace shardsim {
 struct TimedChange {
   std::string setting{};  ///< the JSON pointer of `at`
   Duration at{};
-  std::optional<Duration> lasts{};  ///< 0 for a single moment, such as a post; nullopt for good
+  std::optional<Duration> lasts{};  ///< 0 for a single moment, such as a post; nullopt if endless
   std::string ramp_setting{};       ///< empty if it has no ramp
   Duration ramp{};
 };

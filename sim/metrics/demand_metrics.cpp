@@ -27,8 +27,13 @@ void describe_peak_demand(const Demand& demand, MetricSink& sink) {
   sink.integer("is_lower_bound", demand.bound == DemandBound::lower ? 1 : 0,
                "1 if saturation or a quota caps the demand and its imbalance.");
   sink.integer("is_upper_bound", demand.bound == DemandBound::upper ? 1 : 0,
-               "1 if the design needs less, since queues let it coalesce more reads, or since it "
-               "had not yet adapted.");
+               "1 if the design needs less, since queues let it coalesce more reads or prefer "
+               "stronger replicas, or since it had not yet adapted.");
+  sink.number("remaining_error_fraction", demand.remaining_errors,
+              "The error rate that remains with ample capacity, as when the only replica is down; "
+              "null unless it was measured.",
+              kFraction);
+  sink.called("the error rate with ample capacity", "errors on any hardware");
 }
 
 void describe_demand_by_resource(const Demand& demand, MetricSink& sink) {
@@ -46,7 +51,7 @@ void describe_demand_by_resource(const Demand& demand, MetricSink& sink) {
         sink.number("max", own.max, "The demand on the most loaded instance.");
         sink.called("the max demand on <resource>", "max <resource> demand");
         sink.in_percent();
-        sink.number("mean", own.mean, "The mean over the instances.");
+        sink.number("mean", own.mean, "The mean over all instances, including idle ones.");
         sink.called("the mean demand on <resource>", "mean <resource> demand");
         sink.in_percent();
         sink.number("without_streaming", own.without_streaming,
@@ -110,7 +115,7 @@ void describe_demand(const Demand& demand, MetricSink& sink) {
               kAtLeastOne);
   sink.called("the load imbalance (max/mean)", "demand max/mean");
   sink.number("requests_max_over_mean", demand.request_imbalance,
-              "Imbalance (max/mean) of the requests that the nodes are offered.", kAtLeastOne);
+              "Imbalance (max/mean) of the requests that the same nodes are offered.", kAtLeastOne);
   sink.called("the imbalance of the offered requests", "offered request imbalance");
   describe_demand_by_resource(demand, sink);
   describe_demand_by_origin(demand, sink);

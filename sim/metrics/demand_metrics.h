@@ -49,6 +49,7 @@ struct Demand {
   std::array<double, kServiceCostNames.size()> cost_shares{};  ///< of the nodes' CPU time
   double added_bytes_per_day{kUnknown};
   double history_days{kUnknown};
+  double remaining_errors{kUnknown};  ///< the error rate with ample capacity
 };
 
 /// Emits the members of `demand`.

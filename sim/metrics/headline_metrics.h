@@ -61,6 +61,7 @@ inline constexpr const char* kMeanCpuDemand = "/metrics/demand/resources/cpu/mea
 inline constexpr const char* kDemandImbalance = "/metrics/demand/max_over_mean";
 /// 1 if saturation caps the demand and its imbalance.
 inline constexpr const char* kDemandIsCapped = "/metrics/demand/is_lower_bound";
+inline constexpr const char* kDemandIsUpperBound = "/metrics/demand/is_upper_bound";
 inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
 inline constexpr const char* kStaleReads = "/metrics/replication/stale_fraction";
 

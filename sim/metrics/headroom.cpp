@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <string_view>
 
@@ -25,6 +26,15 @@ ResourceNeed highest_need(const ResourceNeeds& needs, bool counts_space) {
 ResourceNeed ResourceNeeds::highest() const { return highest_need(*this, true); }
 ResourceNeed ResourceNeeds::highest_load() const { return highest_need(*this, false); }
 
+bool ResourceNeeds::is_independent_of_hardware(ResourceKind kind) const {
+  // More cores share the work of the other keys. They do not help if that is less than half of the
+  // core's work, or if its excess over the node's mean alone fills a core.
+  const double node = demand[ResourceKind::cpu];
+  if (kind == ResourceKind::core) return demand[kind] - node > std::min(node, 1.0);
+  return kind == ResourceKind::row_lock || kind == ResourceKind::consumer ||
+         description_of(kind).is_quota();
+}
+
 ResourceNeeds resource_needs_in(const Numbers& metrics) {
   const auto value_of = [&](std::string_view metric) {
     const auto found = metrics.find(metric);
@@ -39,7 +49,8 @@ ResourceNeeds resource_needs_in(const Numbers& metrics) {
             : value_of(r.utilization);
   }
   if (has_demand && value_of(kDemandIsCapped) > 0) needs.bound = DemandBound::lower;
-  if (value_of("/metrics/demand/is_upper_bound") > 0) needs.bound = DemandBound::upper;
+  if (value_of(kDemandIsUpperBound) > 0) needs.bound = DemandBound::upper;
+  needs.remaining_errors = value_of("/metrics/demand/remaining_error_fraction");
   return needs;
 }
 

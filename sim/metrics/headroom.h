@@ -17,10 +17,13 @@ struct ResourceNeed {
 struct ResourceNeeds {
   PerResource<double> demand{};
   DemandBound bound{};
+  double remaining_errors{};  ///< the error rate that no hardware lowers; 0 if it is unknown
 
   ResourceNeed highest() const;
   /// The same without space.
   ResourceNeed highest_load() const;
+  /// Whether the work of one key, or a quota, decides the demand on this resource.
+  bool is_independent_of_hardware(ResourceKind kind) const;
   /// Whether every resource keeps this share of its capacity free.
   bool has_headroom(double wanted) const { return highest().demand <= 1 - wanted; }
 };

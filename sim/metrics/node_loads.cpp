@@ -18,6 +18,7 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
     n.busy_s.push_back(seconds(Duration{c.busy_ns}));
     n.capacity_s.push_back(recorder.available_core_seconds(id));
     n.joined.push_back(node.joined);
+    n.member_s.push_back(recorder.node_membership_s(id));
     n.requests.push_back(static_cast<double>(c.requests));
     const double member = window > 0 ? recorder.node_membership_s(id) / window : 0;
     n.weights.push_back(node.weight * member);
@@ -42,8 +43,7 @@ ServingLoads serving_node_loads(const NodeLoads& nodes, const SystemReport& syst
   }
   std::vector<bool> left_out(nodes.busy_s.size());
   for (const NodeId node : down) left_out[node.value] = true;
-  ServingLoads serving;
-  auto& [busy_s, capacity_s] = serving;
+  std::vector<std::uint32_t> chosen;  // by shard
   const std::uint32_t per_shard = system.nodes_per_shard;
   const std::vector<std::uint32_t>& listed = system.shard_of_node;
   std::map<std::uint32_t, std::size_t> index_of_shard;
@@ -51,15 +51,19 @@ ServingLoads serving_node_loads(const NodeLoads& nodes, const SystemReport& syst
     const Time joined = nodes.joined[i];
     if (left_out[i] || (joined > kStart && joined >= filling_since)) continue;
     const std::uint32_t shard = listed.empty() ? i / per_shard : i < listed.size() ? listed[i] : i;
-    const std::size_t at = index_of_shard.try_emplace(shard, busy_s.size()).first->second;
-    if (at == busy_s.size()) {
-      busy_s.push_back(nodes.busy_s[i]);
-      capacity_s.push_back(nodes.capacity_s[i]);
-    } else if (nodes.busy_s[i] * capacity_s[at] > busy_s[at] * nodes.capacity_s[i] ||
-               capacity_s[at] == 0) {
-      busy_s[at] = nodes.busy_s[i];
-      capacity_s[at] = nodes.capacity_s[i];
-    }
+    const std::size_t at = index_of_shard.try_emplace(shard, chosen.size()).first->second;
+    if (at == chosen.size()) chosen.push_back(i);
+    const double busy_s = nodes.busy_s[chosen[at]];
+    const double capacity_s = nodes.capacity_s[chosen[at]];
+    if (nodes.busy_s[i] * capacity_s > busy_s * nodes.capacity_s[i] || capacity_s == 0)
+      chosen[at] = i;
+  }
+  ServingLoads serving;
+  for (const std::uint32_t i : chosen) {
+    serving.busy_s.push_back(nodes.busy_s[i]);
+    serving.capacity_s.push_back(nodes.capacity_s[i]);
+    serving.requests.push_back(nodes.requests[i]);
+    serving.weights.push_back(nodes.weights[i]);
   }
   return serving;
 }

@@ -23,6 +23,7 @@ struct NodeLoads {
   double max_interface_utilization{};
   double over_capacity_s{};
   bool stable_membership{true};  ///< membership was constant during the measurement window
+  std::vector<double> member_s{};
 };
 
 NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth);
@@ -30,6 +31,8 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth);
 struct ServingLoads {
   std::vector<double> busy_s{};
   std::vector<double> capacity_s{};
+  std::vector<double> requests{};
+  std::vector<double> weights{};
 };
 
 /// The loads without the nodes that are `down`, or that joined and still wait for their data. A

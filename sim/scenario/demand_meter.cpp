@@ -8,6 +8,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/system_report.h"
+#include "sim/metrics/design_checks.h"
 #include "sim/metrics/load.h"
 
 namespace shardsim {
@@ -31,19 +32,26 @@ std::vector<std::uint32_t> nodes_of_instances(const Cluster& cluster, ResourceKi
   return nodes;
 }
 
-double imbalance_of_serving_nodes(const Cluster& cluster, const DemandWindow& window) {
+/// All nodes stand in if none serves.
+ServingLoads loads_of_serving_nodes(const Cluster& cluster, const DemandWindow& window) {
   std::vector<NodeId> down;
   for (std::uint32_t i = 0; i < cluster.size(); ++i) {
     const NodeId node{i};
     if (cluster.time_when_node_left(node) == kNever && !cluster[node].is_up()) down.push_back(node);
   }
-  const ServingLoads serving = serving_node_loads(window.nodes, window.report, down);
+  const NodeLoads& all = window.nodes;
+  const ServingLoads serving = serving_node_loads(all, window.report, down);
   return serving.busy_s.empty()
-             ? imbalance(window.nodes.busy_s, window.nodes.capacity_s).max_over_mean
-             : imbalance(serving.busy_s, serving.capacity_s).max_over_mean;
+             ? ServingLoads{all.busy_s, all.capacity_s, all.requests, all.weights}
+             : serving;
 }
 
 }  // namespace
+
+bool is_throttled(const SystemReport& report, double window_s) {
+  return ratio(report.capacity.throttled, report.capacity.admitted) > kUsualFailures ||
+         report.rate_limited_s > window_s;
+}
 
 void DemandMeter::begin() {
   is_out_of_service_.clear();
@@ -59,8 +67,9 @@ Demand DemandMeter::measure(const DemandWindow& window) const {
   const NodeLoads& nodes = window.nodes;
   for (std::size_t i = 0; i < nodes.busy_s.size(); ++i)
     demand.node_cpu.push_back(ratio(nodes.busy_s[i], nodes.capacity_s[i]));
-  demand.imbalance = imbalance_of_serving_nodes(cluster_, window);
-  demand.request_imbalance = imbalance(nodes.requests, nodes.weights).max_over_mean;
+  const ServingLoads serving = loads_of_serving_nodes(cluster_, window);
+  demand.imbalance = imbalance(serving.busy_s, serving.capacity_s).max_over_mean;
+  demand.request_imbalance = imbalance(serving.requests, serving.weights).max_over_mean;
   add_resources(window, demand);
   add_cpu_split(window, demand);
   return demand;
@@ -69,7 +78,6 @@ Demand DemandMeter::measure(const DemandWindow& window) const {
 void DemandMeter::add_resources(const DemandWindow& window, Demand& demand) const {
   const ResourceTimes busy = busy_times_of(cluster_, system_, real_);
   const ResourceTimes streaming = streaming_times_of(cluster_, real_);
-  const double overprovisioning = cluster_.config().node.contention.overprovisioning;
   for (const ResourceDescription& r : kResourceKinds) {
     // Repartitioning replaces the consumers, and their busy times start over.
     if (r.kind == ResourceKind::consumer && busy[r.kind].size() != busy_before_[r.kind].size())
@@ -80,9 +88,7 @@ void DemandMeter::add_resources(const DemandWindow& window, Demand& demand) cons
     double count = 0;
     for (std::size_t i = 0; i < busy[r.kind].size(); ++i) {
       const bool is_of_node = i < nodes.size();
-      const double member_s = is_of_node ? window.nodes.capacity_s[nodes[i]] * overprovisioning /
-                                               cluster_.core_count(NodeId{nodes[i]})
-                                         : window.length_s;
+      const double member_s = is_of_node ? window.nodes.member_s[nodes[i]] : window.length_s;
       if (!(member_s > 0)) continue;
       const auto share_of = [&](const ResourceTimes& now, const ResourceTimes& before) {
         const double ns = instance_time(now, r.kind, i) - instance_time(before, r.kind, i);

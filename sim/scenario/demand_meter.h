@@ -27,6 +27,9 @@ struct DemandWindow {
   const SystemReport& report;
 };
 
+/// Whether a quota has turned requests away in a window, which hides their work.
+bool is_throttled(const SystemReport& report, double window_s);
+
 /// Turns the work of a cluster in a window into shares of the capacity of the machines in `real`.
 /// The cluster is either the real one or one with ample capacity.
 class DemandMeter {

@@ -86,16 +86,15 @@ DemandRun::DemandRun(const Scenario& scenario)
 }
 
 DemandRun::DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster,
-                     Duration timeout, Faults faults)
+                     const ClientConfig& clients, Faults faults)
     : scenario_(scenario),
       cluster_config_(std::move(cluster)),
-      client_config_(scenario.clients),
+      client_config_(clients),
       cluster_(simulation_, cluster_config_, scenario.seed),
       workload_(&workload),
       end_(kStart + scenario.duration),
       faults_(faults),
       outcomes_(scenario.operations().size()) {
-  client_config_.timeout = timeout;
   start_system(workload);
 }
 
@@ -173,6 +172,7 @@ double DemandRun::backlog() const {
 }
 
 void DemandRun::end_warmup() {
+  warmup_end_ = simulation_.now();
   system_->begin_measurement();
   cluster_.counters().end_warmup();
 }
@@ -213,6 +213,8 @@ void DemandRun::finished(const Attempt& last_attempt, const Reply& reply, Time e
     ++outcomes.successes;
     outcomes.partitions_touched += reply.partitions_touched;
     outcomes.success_latency_s += seconds(end - last_attempt.request.intended_start);
+  } else if (last_attempt.request.intended_start >= warmup_end_) {
+    ++outcomes.errors;
   }
   --unfinished_;
   if (source_ && source_->chosen_class && !has_more_requests() && unfinished_ == 0)

@@ -26,8 +26,8 @@ class DemandRun final : private RequestLog {
   explicit DemandRun(const Scenario& scenario);
   enum class Faults : std::uint8_t { none, of_scenario };
   /// The start of the scenario's own run, on this cluster. It supports only the whole mix.
-  DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster, Duration timeout,
-            Faults faults = Faults::none);
+  DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster,
+            const ClientConfig& clients, Faults faults = Faults::none);
   DemandRun(const DemandRun&) = delete;
   DemandRun& operator=(const DemandRun&) = delete;
   ~DemandRun() override;
@@ -69,6 +69,7 @@ class DemandRun final : private RequestLog {
     double offered{};
     double ended{};
     double timeouts{};
+    double errors{};  ///< of the requests that have started since end_warmup()
     double successes{};
     double success_latency_s{};   ///< summed
     double partitions_touched{};  ///< likewise
@@ -93,6 +94,7 @@ class DemandRun final : private RequestLog {
   Workload* workload_{};
   std::unique_ptr<RequestSource> source_;  ///< owns workload_; null if the caller does
   Time end_;
+  Time warmup_end_{kStart};
   std::unique_ptr<System> system_;
   Faults faults_{};
   std::optional<Incidents> incidents_;

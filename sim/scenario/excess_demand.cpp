@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "sim/cluster/system_report.h"
-#include "sim/metrics/design_checks.h"
 #include "sim/scenario/certain_overload.h"
 #include "sim/scenario/demand.h"
 #include "sim/scenario/demand_meter.h"
@@ -44,14 +43,20 @@ Duration time_of_last_change(const Scenario& scenario, const TimeScales& scales,
   return last;
 }
 
+/// Retries of throttled requests would count against the quota again.
+ClientConfig clients_of_ample_run(ClientConfig clients, const OverloadedRun& overloaded) {
+  if (overloaded.is_throttled) clients.retries = 0;
+  return clients;
+}
+
 class AmpleRun {
  public:
   AmpleRun(const Scenario& scenario, const OverloadedRun& overloaded)
       : scenario_(scenario),
         overloaded_(overloaded),
         workload_(build_scenario_workload(scenario)),
-        run_(scenario, *workload_, ample_cluster_config(scenario.cluster), scenario.clients.timeout,
-             DemandRun::Faults::of_scenario) {}
+        run_(scenario, *workload_, ample_cluster_config(scenario.cluster),
+             clients_of_ample_run(scenario.clients, overloaded), DemandRun::Faults::of_scenario) {}
 
   std::optional<Demand> measure() {
     const TimeScales scales = time_scales_of(scenario_);
@@ -69,9 +74,11 @@ class AmpleRun {
                                      is_stationary ? precise_events : full_events);
     if (is_out_of_memory_ || (!is_complete && steady_from > from_)) return {};
     Demand demand = demand_in_window();
-    if (demand.bound == DemandBound::none && from_ < scenario_.warmup &&
-        scales.adapts_in > from_ - steady_from)
+    const bool has_not_adapted = from_ < scenario_.warmup && scales.adapts_in > from_ - steady_from;
+    if (demand.bound == DemandBound::none && (has_not_adapted || may_prefer_stronger_replicas()))
       demand.bound = DemandBound::upper;
+    // Errors before the end of the warm-up may belong to a failover.
+    if (from_ < scenario_.warmup) demand.remaining_errors = kUnknown;
     return demand;
   }
 
@@ -84,15 +91,52 @@ class AmpleRun {
       is_out_of_memory_ = excess_of_request_memory(run_.cluster()).has_value();
       if (is_out_of_memory_ || run_.events() > last_event) return false;
       const double before = run_.events();
-      run_.send_mix_until(std::min(time, run_.elapsed() + step));
+      send_until(std::min(time, run_.elapsed() + step));
       if (run_.events() - before < max_events / kLooks) step *= 2;
       if (overloaded_.poll) overloaded_.poll();
     }
     return true;
   }
 
+  /// Stops sooner at a resize, whose time the capacity depends on.
+  void send_until(Duration time) {
+    for (const EventConfig& event : scenario_.events) {
+      if (!event.resize.empty() && event.at >= run_.elapsed())
+        time = std::min(time, event.at + Duration{1});
+    }
+    run_.send_mix_until(time);
+    const Cluster& cluster = run_.cluster();
+    for (std::uint32_t i = 0; i < cluster.size(); ++i) {
+      const double cores = static_cast<double>(cluster.core_count(NodeId{i})) /
+                           cluster.config().node.contention.overprovisioning;
+      if (i == capacities_.size()) capacities_.push_back({cores});
+      capacities_[i].missing_s += (cores - capacities_[i].cores) * member_s(NodeId{i});
+      capacities_[i].cores = cores;
+    }
+  }
+
+  /// The time for which the node has been a member in the window.
+  double member_s(NodeId node) const {
+    const Time to = std::min(kStart + run_.elapsed(), run_.cluster().time_when_node_left(node));
+    return std::max(seconds(to - std::max(kStart + from_, run_.join_times()[node.index()])), 0.0);
+  }
+
+  /// Load-aware clients avoid a weaker replica once it has a queue, which it never has here.
+  bool may_prefer_stronger_replicas() const {
+    if (!run_.has_load_aware_routing() || scenario_.system_properties().replicas < 2) return false;
+    const auto strength = [this](std::uint32_t i) {
+      const Node::Setup& setup = run_.cluster()[NodeId{i}].setup();
+      return setup.servers * setup.speed;
+    };
+    for (std::uint32_t i = 1; i < run_.cluster().size(); ++i) {
+      if (strength(i) != strength(0)) return true;
+    }
+    return std::ranges::any_of(scenario_.events, [](const auto& e) { return !e.slow.empty(); });
+  }
+
   void begin_window() {
     from_ = run_.elapsed();
+    for (NodeCapacity& capacity : capacities_) capacity.missing_s = 0;
     run_.end_warmup();
     meter_.begin();
     outcomes_before_.assign(run_.outcomes().begin(), run_.outcomes().end());
@@ -108,22 +152,18 @@ class AmpleRun {
 
   NodeLoads node_loads() const {
     const Cluster& cluster = run_.cluster();
-    const double overprovisioning = cluster.config().node.contention.overprovisioning;
-    const Time now = kStart + run_.elapsed();
     NodeLoads loads{.joined = run_.join_times()};
     for (std::uint32_t i = 0; i < cluster.size(); ++i) {
       const NodeId node{i};
       const NodeCounters before =
           i < counters_before_.size() ? counters_before_[i] : NodeCounters{};
       const NodeCounters after = cluster.counters_as_member(node);
-      const double member_s = std::max(seconds(std::min(now, cluster.time_when_node_left(node)) -
-                                               std::max(kStart + from_, loads.joined[i])),
-                                       0.0);
+      loads.member_s.push_back(member_s(node));
       loads.busy_s.push_back(seconds(Duration{after.busy_ns - before.busy_ns}) /
                              (1 - paused_share()));
-      loads.capacity_s.push_back(member_s * cluster.core_count(node) / overprovisioning);
+      loads.capacity_s.push_back(member_s(node) * capacities_[i].cores - capacities_[i].missing_s);
       loads.requests.push_back(static_cast<double>(after.requests - before.requests));
-      loads.weights.push_back(cluster.placement_member(node).weight * member_s);
+      loads.weights.push_back(cluster.placement_member(node).weight * member_s(node));
     }
     return loads;
   }
@@ -132,9 +172,13 @@ class AmpleRun {
     const SystemReport report = run_.system_report();
     DemandWindow window{
         .length_s = seconds(run_.elapsed() - from_), .nodes = node_loads(), .report = report};
+    double offered = 0;
+    double errors = 0;
     for (std::size_t i = 0; i < outcomes_before_.size(); ++i) {
       const DemandRun::Outcomes& before = outcomes_before_[i];
       const DemandRun::Outcomes& after = run_.outcomes()[i];
+      offered += after.offered - before.offered;
+      errors += after.errors - before.errors;
       window.operations.push_back({std::string{scenario_.operations()[i].name},
                                    after.offered - before.offered,
                                    ratio(after.partitions_touched - before.partitions_touched,
@@ -142,6 +186,7 @@ class AmpleRun {
     }
     Demand demand = meter_.measure(window);
     demand.is_of_ample_run = true;
+    demand.remaining_errors = ratio(errors, offered);
     DemandOnResource& core = demand.resources[ResourceKind::core];
     for (double* share : {&core.max, &core.mean, &core.without_streaming})
       *share /= 1 - paused_share();
@@ -149,10 +194,14 @@ class AmpleRun {
       const double used = report.rate_limited_s / window.length_s;
       demand.resources[ResourceKind::key_rate] = {used, used, used};
     }
-    const CapacityCounters& quota = report.capacity;
-    if (ratio(quota.throttled, quota.admitted) > kUsualFailures) demand.bound = DemandBound::lower;
+    if (is_throttled(report, window.length_s)) demand.bound = DemandBound::lower;
     return demand;
   }
+
+  struct NodeCapacity {
+    double cores{};      ///< of the real machine, now
+    double missing_s{};  ///< the core-seconds that it lacked in the window, before it was resized
+  };
 
   const Scenario& scenario_;
   const OverloadedRun& overloaded_;
@@ -160,6 +209,7 @@ class AmpleRun {
   DemandRun run_;
   DemandMeter meter_{run_.cluster(), run_.system(), scenario_.cluster};
   Duration from_{};
+  std::vector<NodeCapacity> capacities_;
   std::vector<NodeCounters> counters_before_;
   std::vector<DemandRun::Outcomes> outcomes_before_;
   bool is_out_of_memory_{};

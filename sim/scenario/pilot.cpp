@@ -43,6 +43,11 @@ NodeWork node_work_of(NodeWork::Busy demand_ns, double max_s) {
   return work;
 }
 
+ClientConfig clients_with_timeout(ClientConfig clients, Duration timeout) {
+  clients.timeout = timeout;
+  return clients;
+}
+
 class PilotRun {
  public:
   /// With `real_capacity`, nodes are not overprovisioned. `timeout` replaces the clients' timeout.
@@ -52,7 +57,7 @@ class PilotRun {
         real_capacity_(real_capacity),
         run_(scenario, workload,
              real_capacity ? scenario.cluster : overprovisioned_cluster_config(scenario.cluster),
-             timeout) {}
+             clients_with_timeout(scenario.clients, timeout)) {}
 
   Pilot measure(double event_threshold = 0, PilotGoal goal = PilotGoal::predict_load) {
     const double built_s = cpu_seconds();

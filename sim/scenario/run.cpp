@@ -451,7 +451,8 @@ namespace {
 
 void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand served,
                    const RunOptions& options) {
-  OverloadedRun run{static_cast<double>(result.events), !result.sampling.empty()};
+  OverloadedRun run{static_cast<double>(result.events), !result.sampling.empty(),
+                    served.is_throttled};
   if (options.progress) {
     run.poll = [&] {
       options.progress({.simulated = scenario.duration,

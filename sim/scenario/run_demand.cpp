@@ -61,12 +61,16 @@ bool has_overloaded_machine(const MetricsInput& input, const Demand& demand) {
 }
 
 /// What an ample run does not measure stays that of the served one.
-void complete_from_served(Demand& ample, const Demand& served) {
+void complete_from_served(Demand& ample, const ServedDemand& run) {
+  const Demand& served = run.demand;
   for (const ResourceDescription& r : kResourceKinds) {
     DemandOnResource& own = ample.resources[r.kind];
     const DemandOnResource& known = served.resources[r.kind];
-    if (!is_capped_by_capacity(r) && !(own.max >= known.max) && !std::isnan(known.max)) own = known;
+    if (is_capped_by_capacity(r) || std::isnan(known.max)) continue;
+    const bool counts_retries = r.is_quota() && run.is_throttled;
+    if (std::isnan(own.max) || (own.max < known.max && !counts_retries)) own = known;
   }
+  if (run.is_throttled) ample.bound = DemandBound::lower;
   ample.added_bytes_per_day = served.added_bytes_per_day;
   ample.history_days = served.history_days;
 }
@@ -91,9 +95,7 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   if (const double used = key_rate_utilization(input); std::isfinite(used))
     demand.resources[ResourceKind::key_rate] = {used, used, used};
   add_space_demand(scenario.cluster, input.system, demand);
-  const CapacityCounters& quota = input.system.capacity;
-  if (served.is_open_loop && ratio(quota.throttled, quota.admitted) > kUsualFailures)
-    demand.bound = DemandBound::lower;
+  served.is_throttled = is_throttled(input.system, window.length_s);
   served.is_overloaded = has_overloaded_machine(input, demand);
   served.coalesces = std::ranges::any_of(
       input.system.mitigations, [](const MitigationCounters& m) { return m.coalesced > 0; });
@@ -118,14 +120,14 @@ void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& serv
 
 std::string demand_json(const Scenario& scenario, ServedDemand served, const OverloadedRun* run) {
   Demand& demand = served.demand;
-  if (served.is_overloaded && served.is_open_loop) {
+  if ((served.is_overloaded || served.is_throttled) && served.is_open_loop) {
     demand.bound = DemandBound::lower;
     // An autoscaler would see no load on ample machines.
     const bool can_measure = run != nullptr && !scenario.cluster.autoscaling.on;
     std::optional<Demand> ample =
         can_measure ? measure_excess_demand(scenario, *run) : std::nullopt;
     if (ample) {
-      complete_from_served(*ample, demand);
+      complete_from_served(*ample, served);
       if (served.coalesces && ample->bound == DemandBound::none) ample->bound = DemandBound::upper;
       demand = std::move(*ample);
     }

@@ -19,6 +19,7 @@ struct ServedDemand {
   Demand demand{};
   bool is_overloaded{};  ///< its machines have served less than the load needs
   bool is_open_loop{};   ///< closed-loop clients ask for no more than is served
+  bool is_throttled{};   ///< by a quota
   bool coalesces{};
 };
 

@@ -204,9 +204,9 @@ void report_growth(const std::vector<double>& stored, double added_bytes_per_s,
 
 }  // namespace
 
-void Table::accumulate(const Workload& workload, double bytes_per_insert) {
+void Table::accumulate(const Workload& workload, OperationId insert, double bytes_per_insert) {
   const std::vector<double> rates = workload.history().per_s;
-  added_bytes_per_s_ = rates.empty() ? 0 : rates.front() * bytes_per_insert;
+  added_bytes_per_s_ = insert.index() < rates.size() ? rates[insert.index()] * bytes_per_insert : 0;
 }
 
 void Table::report(SystemReport& report) const {

@@ -128,9 +128,9 @@ class Table : public CountedByCluster {
   NodeId leader_of(const Key& key) { return replication_->leader_of(key); }
   bool covers_all_partitions() { return replication_->covers_all_partitions(); }
 
-  /// Declares that each insert of the workload's history, its first operation, adds these bytes to
+  /// Declares that each request of this operation in the workload's history adds these bytes to
   /// each replica.
-  void accumulate(const Workload& workload, double bytes_per_insert);
+  void accumulate(const Workload& workload, OperationId insert, double bytes_per_insert);
 
   /// Lets the table grow by the new records that this operation writes. Call at most once.
   void count_inserts_of(OperationId operation);

@@ -33,8 +33,10 @@ Task<char> NodeStreams::wait_for_throttles(NodeId sender, NodeId destination, By
 
 Task<bool> NodeStreams::run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work) {
   Node& worker = cluster_[node];
-  Permits& slots =
-      chunk_slots_.try_emplace(node, simulation(), worker.setup().servers).first->second;
+  // A move is no faster on the ample cores of a demand run.
+  const std::uint32_t cores =
+      worker.setup().servers / cluster_.config().node.contention.overprovisioning;
+  Permits& slots = chunk_slots_.try_emplace(node, simulation(), cores).first->second;
   co_await slots.take();
   Node::Job job =
       worker.serve(cluster_.work().charge(kStreamingWork, ServiceCost::stream, cpu_time));
