@@ -54,7 +54,7 @@ function worstCells({ name, headroom, limiting_challenge, cells }) {
       design: name,
       challenge,
       state,
-      // While data moves, the headroom is that of the disks, and not of the cell's busiest resource.
+      // The headroom omits the streaming of moves, which the cell's utilization includes.
       utilization: Number((headroom === null ? (utilization ?? NaN) : 1 - headroom).toPrecision(6)),
       reason,
     }));

@@ -231,15 +231,19 @@ std::vector<Expectation> default_slo_for_goal(AdviceGoal goal, const MetricValue
                                               double headroom) {
   const double max_demand = 1 - headroom;
   std::vector<Expectation> all{{.metric = kFailedShare, .at_most = kUsualFailures}};
-  // Max throughput covers every resource but space.
-  const bool lacks_space = description_of(first.needs().highest().resource).is_space() &&
-                           !first.needs().has_headroom(headroom);
-  if (goal == AdviceGoal::utilization || (goal == AdviceGoal::max_throughput && lacks_space))
+  if (goal == AdviceGoal::utilization) {
     all.push_back({.metric = kPeakDemand, .at_most = max_demand});
+    return all;
+  }
+  // Throughput covers every resource but space.
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (r.is_space() && first.needs().demand[r.kind] > 0)
+      all.push_back({.metric = std::string{r.utilization}, .at_most = max_demand});
+  }
   if (goal == AdviceGoal::throughput) {
     const double needed = first.value_or(kGoodput, 0) * throughput_bottleneck(first).busy;
     all.push_back({.metric = kGoodput, .at_least = needed / max_demand});
-  } else if (goal == AdviceGoal::max_throughput) {
+  } else {
     all.push_back(
         {.metric = kMaxThroughput, .at_least = first.value_or(kOfferedRate, 0) / max_demand});
   }
@@ -290,7 +294,6 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
                          names},
         .requests = static_cast<double>(result.requests),
         .events = static_cast<double>(result.events)};
-
     if (advice.carries)
       advice.objective = default_slo_for_goal(advice.goal, record.metrics, config.notes.headroom);
     criteria.complete_run("", config, 0, run, record);

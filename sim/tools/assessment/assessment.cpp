@@ -111,7 +111,8 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   for (const MetricName& m : background_work_metrics())
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
-  all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kDemandImbalance, kDemandIsCapped});
+  all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kDemandImbalance, kDemandIsCapped,
+                         kDemandIsUpperBound});
   for (const TimedMove& move : kTimedMoves) {
     for (const char* member : {"time_s", "estimated", "throttle_bytes", "at_receiver"})
       all.push_back(move.metric(member));

@@ -10,6 +10,7 @@
 
 #include "sim/metrics/move_times.h"
 #include "sim/tools/assessment/reason.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/terminal.h"
@@ -183,15 +184,14 @@ std::vector<TableCell> metric_column_cells(const Ranking& ranking, const std::st
     std::ranges::fill(letters, "");
   }
   std::vector<TableCell> cells;
-  const bool is_imbalance =
-      metric == kDemandImbalance || metric == kImbalance || metric == kImbalanceOfAllNodes;
+  // The imbalance of utilization is shown in place of that of demand where the two are equal.
+  const bool is_imbalance = metric == kImbalance || metric == kImbalanceOfAllNodes;
   for (std::size_t i = 0; i < series.size(); ++i) {
-    const bool is_capped =
-        is_imbalance &&
-        std::ranges::any_of(ranking.points[i].runs, is_imbalance_capped, &RunRecord::metrics);
-    cells.emplace_back(NumberCell{metric, mean_of(series[i], ranking.alpha), letters[i],
-                                  metric == ranking.metric, false,
-                                  rests_on_few_samples(ranking.points[i], metric), is_capped});
+    const DemandBound bound =
+        bound_of_demand(ranking.points[i], is_imbalance ? kDemandImbalance : metric);
+    cells.emplace_back(
+        NumberCell{metric, mean_of(series[i], ranking.alpha), letters[i], metric == ranking.metric,
+                   false, rests_on_few_samples(ranking.points[i], metric), sign_of_bound(bound)});
   }
   return cells;
 }

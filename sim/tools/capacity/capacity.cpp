@@ -360,7 +360,7 @@ class CapacitySearch {
       result.hottest_utilisation += std::min(utilization, 1.0) / n;
       result.mean_utilisation += scale * run["/metrics/hotspot/node/mean"] / n;
       result.live_utilization += scale * run[kMeanUtilization] / n;
-      bottleneck += throughput_bottleneck(run).busy / n;
+      bottleneck += run.needs().highest_load().demand / n;
       result.runs.push_back({.metrics = run, .errors_at_low_load = s.test.unavoidable.value_or(0)});
       result.runs.back().metrics.keep_only(flag_metrics());
       if (!result.breaks_first.empty() || !s.failed) continue;

@@ -10,6 +10,7 @@
 #include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/capacity/sizing_output.h"
 #include "sim/tools/config/resolver.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/cluster_size.h"
@@ -221,7 +222,7 @@ class CapacityWriter {
                    : (options_.rate ? "with one " + unit + " fewer, " : "at a higher rate, ") +
                          best.breaks_first + not_nodes,
                best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
-    doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
+    doc_.value("Load margin", format_load_margin(best), Verbosity::quiet);
     doc_.value("Routers", describe_routers(best), Verbosity::quiet);
     doc_.value("Even load", describe_nodes_needed_if_balanced(best), Verbosity::quiet);
   }
@@ -233,15 +234,23 @@ class CapacityWriter {
                                  options_.rate ? rate * growth : design.limit.value);
   }
 
-  std::string format_headroom(const SustainedLoad& design) const {
-    constexpr double kTight = 0.2;
+  std::string format_load_margin(const SustainedLoad& design) const {
     if (!std::isfinite(design.headroom)) return {};
-    const char* remark = design.headroom < 0        ? " (overloaded)"
-                         : design.headroom < kTight ? " (tight)"
-                                                    : "";
+    // The needs at the configured rate. Not all data grows with the rate, so space stays as it is.
+    ResourceNeeds needs = design.metrics.needs();
+    const ResourceKind bottleneck = needs.highest_load().resource;
+    for (const ResourceDescription& r : kResourceKinds) {
+      if (!r.is_space())
+        needs.demand[r.kind] = r.kind == bottleneck ? 1 / (1 + design.headroom) : 0;
+    }
+    const bool lacks_space = description_of(needs.highest().resource).is_space();
+    const std::string remark = design.headroom < 0                          ? " (overloaded)"
+                               : needs.has_headroom(config_.notes.headroom) ? ""
+                               : lacks_space ? " (tight: " + peak_resource_text(needs) + ")"
+                                             : " (tight)";
     if (options_.rate) {
       return fmt::format("{} more load until {} saturates{}", format_percent(design.headroom),
-                         throughput_bottleneck(design.metrics).phrase(), remark);
+                         description_of(bottleneck).phrase(), remark);
     }
     return fmt::format("the limit is {}x the configured {}{}", readable_ratio(1 + design.headroom),
                        format_rate(design.limit.value / (1 + design.headroom)), remark);

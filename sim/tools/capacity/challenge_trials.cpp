@@ -9,15 +9,12 @@
 #include <memory>
 #include <utility>
 
-#include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/metrics/utilization_levels.h"
-#include "sim/scenario/time_scales.h"
 #include "sim/tools/config/challenge_errors.h"
-#include "sim/tools/config/expanding_point.h"
-#include "sim/tools/config/load_forms.h"
+#include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
@@ -27,8 +24,6 @@
 namespace shardsim {
 
 namespace {
-
-constexpr std::string_view kSearchedRate = "/workload/arrivals/rate";
 
 bool may_move_or_lose_data(const Scenario& scenario) {
   return std::ranges::any_of(scenario.events, [](const EventConfig& event) {
@@ -73,26 +68,14 @@ ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
       options_(options),
       after_run_(std::move(after_run)),
       design_(without_challenge(config.points[point].values)) {
-  // The search scales a cycle or steps as they are written, but replaces a file by a constant rate.
-  JsonValue settings = config.points[point].config;
-  const JsonValue* steps = value_at(config.points[point].config, kSearchedRate);
-  if (steps == nullptr || steps->is_array() || parse_rate(*steps).value)
-    take_setting_from_config(settings, kAtPeakSetting);
-  const Scenario first =
-      read_scenario(settings, config.file, config.folder, *config.registries).scenario;
-  auto [pace, rate] = build_scenario_workload(first)->pace();
-  if (const auto varying = time_scales_of(first).rate;
-      varying && (rate == 0 || varying->steps.empty()))
-    rate = varying->usual.per_second;
-  if (pace != kSearchedRate || config.points[point].closed_loop) {
+  std::optional<ScalableRate> rate = scalable_rate_of(config, point);
+  if (!rate) {
     throw UsageError(fmt::format(
         "{}: with challenges, capacity varies {}, which a trace or a closed loop does not have",
-        config.file, kSearchedRate));
+        config.file, kRateTarget));
   }
-  configured_rate_ = rate / config.points[point].challenge_rate_factor;
-  unit_rate_ = steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
-                                                     : JsonValue::of_number("1");
-  challenges_ = {first.challenge.name};
+  rate_ = std::move(*rate);
+  challenges_ = {config.scenario(point).challenge.name};
   // Those that can end the search at once come early. A quick search keeps the config's order.
   std::vector<std::string> later;
   for (std::size_t i = 1; i < config.challenges.size(); ++i) {
@@ -108,8 +91,8 @@ void ChallengeTrials::attach_to(LimitSearch& search) {
   search.max_nodes = std::min(std::max(kMaxSearchedNodes, nodes), search.test.probe->max_nodes());
   // Few nodes move other shares of the data, so the first size is at least the configured one.
   search.next = first_load_ =
-      options_.rate ? std::clamp(nodes * search.rate / configured_rate_, nodes, search.max_nodes)
-                    : configured_rate_;
+      options_.rate ? std::clamp(nodes * search.rate / rate_.per_s, nodes, search.max_nodes)
+                    : rate_.per_s;
   search.challenges = {.count = challenges_.size(),
                        .seeds = options_.seeds,
                        .tolerance = options_.tolerance,
@@ -119,9 +102,8 @@ void ChallengeTrials::attach_to(LimitSearch& search) {
 ConfigFile ChallengeTrials::config_at(const ChallengeTrial& trial, std::uint32_t caches) const {
   SweepValues load;
   if (!options_.is_configured_rate)
-    load.emplace_back(
-        kSearchedRate,
-        scaled_rate_value(unit_rate_, options_.rate ? options_.rate->per_second : trial.load));
+    load.emplace_back(kRateTarget,
+                      rate_.value_at(options_.rate ? options_.rate->per_second : trial.load));
   if (options_.rate)
     load.emplace_back("/cluster/nodes", JsonValue::of_number(fmt::format("{}", trial.load)));
   if (caches > 0)
@@ -230,16 +212,16 @@ bool ChallengeTrials::is_lighter_load_useless(const LoadOutcome& failed) const {
 MetricValues ChallengeTrials::harms_at(const LoadOutcome& passed) const {
   MetricValues worst{passed.metrics->numbers()};
   worst.keep_only(flag_metrics());
-  const auto counts = [&](const ChallengeTrial& trial) {
+  const auto counts = [&](std::size_t i) {
+    const ChallengeTrial& trial = finished_[i];
     if (!is_quick_) return trial.load == passed.load && !trial.is_screened;
     return trial.failure.empty() &&
-           (trial.load == passed.load || trial.utilization <= 1 - config_.notes.headroom);
+           (trial.load == passed.load || harms_[i].needs().has_headroom(config_.notes.headroom));
   };
   for (const Harm& harm : harms()) {
     for (std::size_t i = 0; i < finished_.size(); ++i) {
       const double value = harms_[i].find(harm.metric).value_or(0);
-      if (counts(finished_[i]) && value > worst.value_or(harm.metric, 0))
-        worst.set(harm.metric, value);
+      if (counts(i) && value > worst.value_or(harm.metric, 0)) worst.set(harm.metric, value);
     }
   }
   worst.erase("/metrics/rebalance/unfinished");  // a migration need only progress

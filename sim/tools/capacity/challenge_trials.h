@@ -33,7 +33,7 @@ class ChallengeTrials {
   /// Makes a search use these trials, which must then stay in place.
   void attach_to(LimitSearch& search);
   /// The configured rate, without what a challenge adds.
-  double configured_rate() const { return configured_rate_; }
+  double configured_rate() const { return rate_.per_s; }
   const std::vector<ChallengeTrial>& finished() const { return finished_; }
   /// The flag_metrics() of a passed run, with the worst harms of all runs at its load.
   MetricValues harms_at(const LoadOutcome& passed) const;
@@ -59,8 +59,7 @@ class ChallengeTrials {
   std::function<void()> after_run_;
   Selection design_;
   std::vector<std::string> challenges_;  ///< in the order of their first runs
-  double configured_rate_{};
-  JsonValue unit_rate_;  ///< the configured rate or its steps, scaled to a mean of 1/s
+  ScalableRate rate_;
   double first_load_{};
   std::vector<ChallengeTrial> finished_;
   std::vector<MetricValues> harms_;  ///< the flag_metrics() of each of `finished_`

@@ -228,8 +228,8 @@ class BaselineComparer {
       const std::ptrdiff_t first = std::ssize(c.changes);
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
         const bool limited = std::ranges::find(limited_, metric) != limited_.end();
-        const bool added =
-            (adds_imbalance && metric == kImbalance) || (adds_demand && metric == kDemandImbalance);
+        const bool added = (adds_imbalance && metric == kImbalance) ||
+                           (adds_demand && (metric == kDemandImbalance || metric == kPeakDemand));
         if (!limited && !added && !is_compared_by_default(metric)) continue;
         std::optional<Change> change = metric_change(result_index, p.values, metric);
         if (!change || (change->before.value == 0 && change->after.value == 0 && !limited))

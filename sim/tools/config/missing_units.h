@@ -19,13 +19,13 @@ std::vector<Problem> missing_unit_warnings(const ConfigFile& config);
 /// The value of a number that is written without a unit; NaN for anything else.
 double bare_number_of(const JsonValue& value);
 
-/// For each bare size in `config` below the plausible range that its row in `settings` declares.
+/// Warns of each size without a unit in `config` that is below its plausible range in `settings`.
 std::vector<Problem> implausible_size_warnings(const JsonValue& config,
                                                const std::vector<FieldRow>& settings,
                                                const std::string& file);
 
-/// For each list of a sweep in which only the last value has a unit, and the others lead up to its
-/// number: 10,20,40k.
+/// Warns of each swept list such as 10,20,40k, whose last value has a unit that the others, judging
+/// by their size, were meant to share.
 std::vector<Problem> unit_on_last_value_warnings(const JsonValue& sweep, const std::string& file);
 
 }  // namespace shardsim

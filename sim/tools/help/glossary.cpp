@@ -152,13 +152,16 @@ std::span<const GlossaryEntry> glossary() {
       {{"hottest node", "busiest node", "mean node", "median node", "coolest node", "busy", "CPU"},
        "CPU utilization: of the most loaded, the average, the median or the least loaded node."},
       {{"requests/s"}, "The highest rate that meets the SLO or, without one, lets no queue grow."},
-      {{"headroom"}, "How much more load the cluster takes before it misses the SLO or saturates."},
+      {{"headroom"},
+       "100% minus the highest demand on any resource, without the streaming of moves."},
+      {{"load margin"},
+       "How much more load the cluster takes before it misses the SLO or saturates."},
       {{"strength"},
        "The one quantity that says how hard a challenge is. A verdict lists their names, which "
        "--set takes."},
       {{"growth limit"},
-       "The multiple of the load at which scatter-gathers alone take a design's headroom, on any "
-       "number of nodes."},
+       "The multiple of the load at which a demand that more nodes do not lower, such as that of a "
+       "hot key or of scatter-gathers, takes a design's headroom."},
       {{"screened"}, "Whether a short run of --quick stands for a cell that is far from deciding."},
       {{"remedies"}, "The candidate changes that `advise` tried, alone or combined."},
       {{"of the limit"}, "The measured value over the SLO's bound; the SLO is met up to 1."},

@@ -262,13 +262,13 @@ std::string extract_common_unit(DataTable& table, std::size_t first, std::size_t
 std::string cell_text(const TableCell& cell, bool verbose) {
   const auto* number = std::get_if<NumberCell>(&cell);
   if (number == nullptr) return std::get<std::string>(cell);
-  const std::string above = number->is_capped && std::isfinite(number->value.value) ? ">" : "";
+  const std::string sign{std::isfinite(number->value.value) ? number->sign : ""};
   if (number->in_parentheses)
-    return "(" + above + format_table_estimate(number->metric, number->value) + ")";
+    return "(" + sign + format_table_estimate(number->metric, number->value) + ")";
   if (std::string bound = upper_bound_text(*number); !verbose && !bound.empty()) return bound;
   const Estimate& e = number->value;
   const bool interval = verbose || number->always_interval || e.within > 0.1 * std::abs(e.value);
-  return above + (number->few_samples && std::isfinite(e.value) ? "~" : "") +
+  return sign + (number->few_samples && std::isfinite(e.value) ? "~" : "") +
          format_table_estimate(number->metric, interval ? e : Estimate{.value = e.value}) +
          (verbose ? significance_letters_suffix(*number) : "");
 }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -21,7 +22,7 @@ struct NumberCell {
   bool always_interval{true};
   bool in_parentheses{};  ///< marks the value of a flagged design
   bool few_samples{};  ///< puts "~" before a percentile, except in CSV and LaTeX; see few_samples.h
-  bool is_capped{};    ///< puts ">" before a value that saturation caps, except in CSV and LaTeX
+  std::string_view sign{};  ///< ">" or "<" before a bound, except in CSV and LaTeX
 };
 
 using TableCell = std::variant<std::string, NumberCell>;

@@ -7,27 +7,23 @@
 
 namespace shardsim {
 
-namespace {
-
-/// Whether the work of one key, or a quota, decides the demand on this resource.
-bool is_independent_of_cores(const ResourceNeeds& needs, ResourceKind kind) {
-  // Below this ratio, much of the core's work is that of other keys, which more cores would share.
-  constexpr double kMinCoreOverNode = 2;
-  if (kind == ResourceKind::core)
-    return needs.demand[kind] > kMinCoreOverNode * needs.demand[ResourceKind::cpu];
-  return kind == ResourceKind::row_lock || kind == ResourceKind::consumer ||
-         description_of(kind).is_quota();
-}
-
-}  // namespace
-
 double whole_percent_of(double demand) { return std::max(0.0, std::ceil(100 * demand - 1e-9)); }
 
+std::string_view sign_of_bound(DemandBound bound) {
+  return bound == DemandBound::lower ? ">" : bound == DemandBound::upper ? "<" : "";
+}
+
+std::string demand_text(double demand, DemandBound bound) {
+  return fmt::format("{}{:.0f}%", sign_of_bound(bound), whole_percent_of(demand));
+}
+
 std::string load_demand_text(const ResourceNeeds& needs) {
-  const char* const sign = needs.bound == DemandBound::lower   ? ">"
-                           : needs.bound == DemandBound::upper ? "<"
-                                                               : "";
-  return fmt::format("{}{:.0f}%", sign, whole_percent_of(needs.highest_load().demand));
+  return demand_text(needs.highest_load().demand, needs.bound);
+}
+
+std::string peak_resource_text(const ResourceNeeds& needs) {
+  const auto [kind, demand] = needs.highest();
+  return fmt::format("{} at {}", description_of(kind).label(), demand_text(demand));
 }
 
 std::string excess_demand_clause(const ResourceNeeds& needs) {
@@ -37,7 +33,7 @@ std::string excess_demand_clause(const ResourceNeeds& needs) {
                                                                     : "";
   return fmt::format("{} needs {}{:.0f}% of its {}{}", description_of(kind).phrase(), qualifier,
                      whole_percent_of(demand), kind == ResourceKind::cpu ? "CPU" : "capacity",
-                     is_independent_of_cores(needs, kind) ? " (more cores do not help)" : "");
+                     needs.is_independent_of_hardware(kind) ? " (more cores do not help)" : "");
 }
 
 }  // namespace shardsim

@@ -53,7 +53,7 @@ Observations observations_of_point(const Ranking& ranking, std::size_t design) {
       .error_rate = mean_of(comparable_harm_series(point, ranking.error_metric, false), 1).value};
   if (ranking.loses_data(design)) seen.losses = {{ranking.harms[design].front().label}};
   for (const Expectation& part : ranking.criteria.objective)
-    seen.bounds.push_back(measured_bound_of(part, point.mean(slo_metric(part))));
+    seen.bounds.push_back(measured_bound_of(part, mean_slo_metric_value(part, point)));
   seen.read_limits([&](const std::string& metric) { return point.mean(metric); });
   // A search's run is at the design's limit, where its trials have checked the rest.
   if (point.runs[0]->errors_at_low_load) return seen;

@@ -210,8 +210,10 @@ class DesignRanker {
       c.result = l == Lead::uncertain ? Contest::Result::inconclusive : Contest::Result::tie;
       if (l == Lead::uncertain) c.rival = d;
     }
-    // An estimate is an upper bound: it can put a design behind, but not ahead.
-    if (c.rival && is_unconfirmed(r_.points[order[0]], metric)) {
+    // An estimate and a capped demand are optimistic: they can put a design behind, but not ahead.
+    const PointRuns& leader = r_.points[order[0]];
+    if (c.rival &&
+        (is_unconfirmed(leader, metric) || bound_of_demand(leader, metric) == DemandBound::lower)) {
       c.result = Contest::Result::inconclusive;
       if (c.leaders.size() == 1) c.leaders.push_back(*c.rival);
       c.beaten.reset();

@@ -60,15 +60,16 @@ std::string cpu_split_text(const MetricValues& run) {
     if (const double share = run[fmt::format("/metrics/demand/cpu/{}", part)]; share > 0)
       parts.push_back(fmt::format("{} {}", part, format_percent(share)));
   }
-  return fmt::format("mean CPU {}{}", format_percent(run[kMeanCpuDemand]),
+  return fmt::format("mean CPU of all nodes {}{}", format_percent(run[kMeanCpuDemand]),
                      parts.size() > 1 ? " (" + join_with_commas(parts) + ")" : "");
 }
 
 }  // namespace
 
 std::string imbalance_text(const MetricValues& run) {
-  return format_table_value(kImbalance, run[kDemandImbalance]) +
-         (is_imbalance_capped(run) ? " (capped)" : "");
+  const std::string text = format_table_value(kImbalance, run[kDemandImbalance]);
+  if (is_imbalance_capped(run)) return text + " (capped)";
+  return run.needs().bound == DemandBound::upper ? "<" + text : text;
 }
 
 Document demand_document(const MetricValues& run) {

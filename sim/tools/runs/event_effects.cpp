@@ -146,7 +146,8 @@ Json rate_step_markers(const Json& config) {
   return markers.size() <= kMaxSteps ? markers : Json::array();
 }
 
-/// Each timed section of its system that a stored config has, with the name of its marker.
+/// The sections of a stored config that start a change of the workload, each with its marker's
+/// name.
 std::vector<std::pair<Json, std::string_view>> timed_sections_in(const Json& config) {
   std::vector<std::pair<Json, std::string_view>> found;
   for (const auto& [setting, marker] :

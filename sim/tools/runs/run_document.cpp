@@ -446,13 +446,15 @@ std::string format_run_headline(const Result& result, const MetricValues& m) {
       format_percent(m[kErrorRate]),
       peak.empty() ? "max CPU " + format_percent(m[kMaxUtilization]) : "peak CPU " + peak,
       imbalance_text(m));
+  const bool on_burst = m[kCapacityUtilization] > 1 && m["/metrics/capacity/throttled"] == 0;
+  const ResourceNeed load = m.needs().highest_load();
+  if (load.demand > 1 && !(on_burst && load.resource == ResourceKind::capacity))
+    return text + "; " + excess_demand_clause(m.needs());
   const BusiestPart busiest = busiest_part(m);
   if (busiest.busy > kSaturated) {
-    if (m.needs().highest_load().demand > 1) return text + "; " + excess_demand_clause(m.needs());
     return text +
            fmt::format("; {} {} is saturated", busiest.setting.empty() ? "a" : "the", busiest.name);
   }
-  const bool on_burst = m[kCapacityUtilization] > 1 && m["/metrics/capacity/throttled"] == 0;
   return on_burst ? text + "; the load depends on burst capacity" : text;
 }
 

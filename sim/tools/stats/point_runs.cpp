@@ -66,6 +66,16 @@ bool is_unconfirmed(const PointRuns& point, const std::string& metric) {
          });
 }
 
+DemandBound bound_of_demand(const PointRuns& point, std::string_view metric) {
+  if (metric != kPeakDemand && metric != kDemandImbalance) return DemandBound::none;
+  if (std::ranges::any_of(point.runs, is_imbalance_capped, &RunRecord::metrics))
+    return DemandBound::lower;
+  const auto is_upper = [](const RunRecord* run) {
+    return run->metrics.needs().bound == DemandBound::upper;
+  };
+  return std::ranges::any_of(point.runs, is_upper) ? DemandBound::upper : DemandBound::none;
+}
+
 std::string displayed_metric(std::span<const PointRuns> points, const std::string& metric) {
   if (metric != kImbalanceOfAllNodes && metric != kImbalance) return metric;
   for (const std::string& name : {metric, std::string{kImbalance}}) {

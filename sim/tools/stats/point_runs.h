@@ -2,6 +2,7 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/tools/stats/statistics.h"
@@ -25,6 +26,9 @@ struct PointRuns {
 
 /// Whether the metric is a max throughput, or a search's cluster size, that no run has confirmed.
 bool is_unconfirmed(const PointRuns& point, const std::string& metric);
+
+/// Whether the peak demand or its imbalance is only a bound in some run; `none` for other metrics.
+DemandBound bound_of_demand(const PointRuns& point, std::string_view metric);
 
 /// The metric that output shows for `metric`. For an imbalance of the nodes, that is the imbalance
 /// of demand, under the most widely stored name that has the same values.

@@ -30,6 +30,12 @@ MeasuredBound measured_bound_of(const Expectation& condition, double value) {
           .value = value};
 }
 
+double mean_slo_metric_value(const Expectation& condition, const PointRuns& point) {
+  const double value = point.mean(slo_metric(condition));
+  const bool is_capped = bound_of_demand(point, slo_metric(condition)) == DemandBound::lower;
+  return is_capped && condition.at_most && value <= *condition.at_most ? kUnknown : value;
+}
+
 double measured_slo_metric_value(const Expectation& condition, const MetricValues& run) {
   return run.find(slo_metric(condition)).value_or(NAN);
 }
@@ -71,7 +77,7 @@ std::string SloCheck::text() const {
 std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point) {
   std::vector<SloCheck> checks;
   for (const Expectation& part : slo) {
-    const double value = point.mean(slo_metric(part));
+    const double value = mean_slo_metric_value(part, point);
     const double usage = measured_bound_of(part, value).usage();
     checks.push_back({&part, value, std::isnan(usage) ? HUGE_VAL : usage});
   }

@@ -16,6 +16,8 @@ namespace shardsim {
 /// The JSON pointer of the metric that an SLO condition bounds, and its value in a run.
 std::string slo_metric(const Expectation& condition);
 double measured_slo_metric_value(const Expectation& condition, const MetricValues& run);
+/// Its mean over the seeds. NaN also for a capped demand, which cannot prove an upper bound.
+double mean_slo_metric_value(const Expectation& condition, const PointRuns& point);
 
 /// A condition with its measured value, for failed_checks().
 MeasuredBound measured_bound_of(const Expectation& condition, double value);

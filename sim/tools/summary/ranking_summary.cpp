@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/tools/output/data_table.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/ranking/ranking_metric.h"
@@ -320,6 +321,9 @@ class RankingWriter {
       add_line(fmt::format("Tie by {}, within {}: {}{}{}", label, describe_tie_margin(c),
                            format_designs_with_values(c.leaders, c.metric),
                            describe_beaten_design(group), caveat));
+    } else if (bound_of_demand(first, c.metric) == DemandBound::lower) {
+      add_line(fmt::format("No winner by {}, which overload caps in the leading design: {}", label,
+                           format_designs_with_values(c.leaders, c.metric)));
     } else if (is_unconfirmed(first, c.metric)) {
       add_line(fmt::format("No winner by {}, which no run has confirmed; estimates: {}", label,
                            format_designs_with_values(c.leaders, c.metric)));
@@ -428,8 +432,18 @@ class RankingWriter {
                                        : "max CPU " + format_metric_mean(d, kMaxUtilization);
           if (has_many_errors(d))
             status += ", but " + format_metric_mean(d, kErrorRate) + " errors";
-          return fmt::format("{} ({})", design_label(d), status);
+          return fmt::format("{} ({}{})", design_label(d), status, lack_of_headroom(d));
         })));
+  }
+
+  /// "; tight: disk space at 94%". A closed loop has no headroom on any cluster.
+  std::string lack_of_headroom(std::size_t design) const {
+    for (const RunRecord* run : r_.points[design].runs) {
+      const ResourceNeeds& needs = run->metrics.needs();
+      if (r_.criteria.closed_loop || needs.has_headroom(r_.criteria.notes.headroom)) continue;
+      return "; tight: " + peak_resource_text(needs);
+    }
+    return {};
   }
 
   const Ranking& r_;

@@ -164,7 +164,7 @@ std::vector<std::string> leading_metrics_of_points_csv(const RankedSweep& ranked
 std::vector<std::string> demand_columns(const ConfigFile& config,
                                         const std::vector<std::string>& metrics) {
   std::vector<std::string> columns;
-  for (const char* metric : {kPeakDemand, kDemandImbalance, kDemandIsCapped}) {
+  for (const char* metric : {kPeakDemand, kDemandImbalance, kDemandIsCapped, kDemandIsUpperBound}) {
     if (config.first->study() == nullptr && std::ranges::count(metrics, metric) == 0)
       columns.emplace_back(metric);
   }

@@ -146,7 +146,7 @@ void MetricValues::read_challenge(const nlohmann::ordered_json& metrics) {
   std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics);
   if (!outcome) return;
   if (!metrics.contains("demand")) {
-    // Earlier releases could not subtract streaming, so it exempted a cell.
+    // An older result cannot separate streaming from requests, so only space counts during a move.
     needs_ = {};
     if (!outcome->is_streaming)
       needs_.demand[resource_kind_named(outcome->peak_resource)] = outcome->peak_utilization;

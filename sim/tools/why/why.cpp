@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
@@ -13,7 +14,9 @@
 #include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/charts.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/demand_document.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/summary/harm_lines.h"
@@ -146,9 +149,8 @@ std::string describe_diagnosed_challenge(const ConfigFile& config, const PointDi
   const ScorecardCell cell = judge_challenge_run(run);
   std::string name = fmt::format("\"{}\"", point.metrics.challenge()->name);
   if (config.replications > 1) name += fmt::format(" under seed {}", point.scenario->seed);
-  return cell.holds()
-             ? fmt::format("holds in {} at {} utilization", name, format_percent(cell.utilization))
-             : fmt::format("fails {}: {}", name, cell.reason);
+  return cell.holds() ? fmt::format("holds in {}, with {}", name, peak_resource_text(cell.needs))
+                      : fmt::format("fails {}: {}", name, cell.reason);
 }
 
 }  // namespace
@@ -184,8 +186,10 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
     NotableRequests requests = requests_to_trace(*scenario, options.requests);
     RunMetrics metrics;
     execute(fmt::format("run {}", i), [&](const RunOptions& run) {
-      metrics = RunMetrics{
-          run_scenario(*scenario, {.progress = run.progress, .observer = &requests}).metrics};
+      RunResult result = run_scenario(
+          *scenario,
+          {.progress = run.progress, .observer = &requests, .measures_excess_demand = true});
+      metrics = RunMetrics::with_demand(std::move(result.metrics), result.demand);
     });
     const Diagnosis why = bottleneck_of(metrics, *scenario);
     points.push_back({config.points[i].values, scenario->operations(), MetricValues{metrics}, why,
@@ -240,6 +244,11 @@ Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagn
     for (const Diagnosis& other : p.diagnosis.others)
       doc.value("Also", other.cause, Verbosity::quiet);
     doc.value("Diagnosis", p.diagnosis.details, Verbosity::quiet);
+    if (p.metrics.needs().highest_load().demand > 1)
+      doc.value("Demand",
+                fmt::format("{}; imbalance {}", excess_demand_clause(p.metrics.needs()),
+                            imbalance_text(p.metrics)),
+                Verbosity::quiet);
     const std::size_t design = assessment.ranking.index_of(p.values);
     doc.value("Harm", join_with_commas(describe_harms(assessment.ranking, design)),
               Verbosity::quiet);

@@ -42,9 +42,10 @@ struct GrowthLimit {
   std::uint32_t nodes{};  ///< on which it was measured
   std::string challenge{};
   ResourceKind resource{};
-  bool is_on_every_node{};      ///< the nodes share that demand evenly, so its cause is no hot key
-  bool is_lower_bound{};        ///< caches or coalescing save more at a higher load
-  bool fails_on_these_nodes{};  ///< even at today's load
+  bool is_on_every_node{};  ///< the nodes share that demand evenly, so its cause is no hot key
+  bool is_lower_bound{};    ///< caches or coalescing save more at a higher load
+  std::uint32_t failing_nodes{};  ///< a size on which it fails even at today's load; usually 0
+  std::string obstacle{};         ///< why `nodes` are invalid; then the limit is unknown
 };
 
 }  // namespace shardsim

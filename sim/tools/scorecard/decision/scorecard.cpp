@@ -73,14 +73,16 @@ auto scorecard_sort_key(const ScoredDesign& design) {
   std::size_t beyond_hardware = 0;
   std::size_t unknown = 0;
   double demand = 0;
+  double load = 0;  // differs from `demand` if space is the limit
   double errors = 0;
   for (const ScorecardCell& cell : design.cells) {
     const bool fails = cell.state == CellState::fails;
     beyond_hardware += fails && !cell.lacks_only_hardware() ? 1 : 0;
     unknown += fails || cell.holds() ? 0 : 1;
     errors += fails ? cell.errors : 0;
-    if (cell.lacks_only_hardware() || cell.is_overloaded())
-      demand = std::max(demand, cell.demand());
+    if (!cell.lacks_only_hardware() && !cell.is_overloaded()) continue;
+    demand = std::max(demand, cell.demand());
+    load = std::max(load, cell.needs.highest_load().demand);
   }
   if (design.holds && !design.has_headroom()) demand = 1 - design.headroom();
   return std::tuple{design.is_baseline,
@@ -89,6 +91,7 @@ auto scorecard_sort_key(const ScoredDesign& design) {
                     unknown,
                     std::ranges::any_of(design.cells, &ScorecardCell::loses_data),
                     demand,
+                    load,
                     errors};
 }
 
@@ -136,12 +139,18 @@ bool ScorecardCell::is_overloaded() const {
          needs.highest_load().demand > (needs.bound == DemandBound::lower ? kSaturated : 1);
 }
 
+bool ScorecardCell::has_errors_on_any_hardware() const {
+  if (state != State::fails || needs.is_independent_of_hardware(needs.highest().resource))
+    return false;
+  const Observations seen{.bounds = run->metrics.challenge()->bounds};
+  return needs.remaining_errors > seen.allowed_error_rate();
+}
+
 bool ScorecardCell::lacks_only_hardware() const {
-  if (state != State::fails || run->metrics.challenge()->fails_at_any_load()) return false;
-  // One lock, consumer or quota stays the same on any machines.
-  const ResourceDescription& limit = description_of(needs.highest().resource);
-  return demand() > kLimitingUtilization && !limit.is_quota() &&
-         limit.kind != ResourceKind::row_lock && limit.kind != ResourceKind::consumer;
+  return state == State::fails && !run->metrics.challenge()->fails_at_any_load() &&
+         demand() > kLimitingUtilization &&
+         !needs.is_independent_of_hardware(needs.highest().resource) &&
+         !has_errors_on_any_hardware();
 }
 
 std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {

@@ -7,6 +7,11 @@
 #include <filesystem>
 #include <utility>
 
+#include "sim/config/quantities.h"
+#include "sim/scenario/run.h"
+#include "sim/scenario/time_scales.h"
+#include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
@@ -49,6 +54,27 @@ ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
   }
   throw RunError(fmt::format("{}: the search overrides what distinguishes \"{}\"", config.file,
                              design_name(cell.design)));
+}
+
+JsonValue ScalableRate::value_at(double mean_per_s) const {
+  return scaled_rate_value(unit, mean_per_s);
+}
+
+std::optional<ScalableRate> scalable_rate_of(const ConfigFile& config, std::size_t point) {
+  JsonValue settings = config.points[point].config;
+  const JsonValue* steps = value_at(config.points[point].config, kRateTarget);
+  if (steps == nullptr || steps->is_array() || parse_rate(*steps).value)
+    take_setting_from_config(settings, kAtPeakSetting);
+  const Scenario scenario =
+      read_scenario(settings, config.file, config.folder, *config.registries).scenario;
+  auto [pace, rate] = build_scenario_workload(scenario)->pace();
+  if (const auto varying = time_scales_of(scenario).rate;
+      varying && (rate == 0 || varying->steps.empty()))
+    rate = varying->usual.per_second;
+  if (pace != kRateTarget || config.points[point].closed_loop) return {};
+  return ScalableRate{rate / config.points[point].challenge_rate_factor,
+                      steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
+                                                            : JsonValue::of_number("1")};
 }
 
 ChallengeStrength strength_at_rate(const ConfigFile& config, const CellOfConfig& cell,

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,18 @@ struct CellOfConfig {
 /// invalid.
 ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
                           std::vector<std::string> set, const SweepValues& trial = {});
+
+/// A point's request rate, which searches scale: a cycle or steps as they are written, while a
+/// constant rate replaces a file.
+struct ScalableRate {
+  double per_s{};    ///< as configured, without the factor of its challenge
+  JsonValue unit{};  ///< that rate or its steps, scaled to a mean of 1/s
+
+  /// The value of /workload/arrivals/rate for this mean.
+  JsonValue value_at(double mean_per_s) const;
+};
+/// Nullopt for a trace or a closed loop.
+std::optional<ScalableRate> scalable_rate_of(const ConfigFile& config, std::size_t point);
 
 /// The strength of a design's challenge at another rate. Empty if it has none, or if the config is
 /// invalid at that rate.

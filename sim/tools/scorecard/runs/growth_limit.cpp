@@ -4,13 +4,16 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "sim/cluster/read_guarantees.h"
+#include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
+#include "sim/tools/config/challenge_errors.h"
+#include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"
 #include "sim/tools/scorecard/runs/cell_config.h"
@@ -24,16 +27,32 @@ constexpr std::uint32_t kLargerClusterFactor = 10;
 constexpr std::uint32_t kMaxNodesForGrowth = 100;
 /// Few plans look further ahead, and noise dominates the low demands behind higher limits.
 constexpr double kMaxRelevantGrowth = 10;
+/// About as many as a few cells of a default scorecard take.
+constexpr double kMaxConfirmingEvents = 4e6;
 
-/// With a demand of a + b / nodes, this says that a is most of it on the larger cluster.
+/// A demand has a part that more nodes divide, and a fixed part. True if the fixed part is most of
+/// the demand on the larger cluster.
 bool has_stopped_falling(double demand, double on_larger_cluster) {
   return on_larger_cluster > 2 * demand / (kLargerClusterFactor + 1);
 }
 
-/// Twice the nodes then lower it by less than a quarter. They lower it more if it was mostly
-/// imbalance, which grows with the cluster.
+/// Compares demands per unit of load. If the fixed part dominates, twice the nodes remove less than
+/// a quarter. An excess from chance, such as one expensive request, shrinks more at a higher load.
 bool is_limit_confirmed(double demand, double on_twice_the_nodes) {
   return on_twice_the_nodes > 0.75 * demand;
+}
+
+/// The setting that makes the added nodes as weak as the weakest, since a hot key may land on any.
+/// Empty if those are the nodes without a class, which come first.
+std::vector<std::string> grow_weakest_class(const ClusterConfig& cluster, std::uint32_t added) {
+  const auto strength = [&](const NodeClassConfig& c) {
+    return c.servers.value_or(cluster.node.servers) * c.speed.value_or(1);
+  };
+  const auto weakest = std::ranges::min_element(cluster.classes, {}, strength);
+  if (weakest == cluster.classes.end() || strength(cluster.class_of_node(0)) < strength(*weakest))
+    return {};
+  return {fmt::format("/cluster/classes/{}/count={}", weakest - cluster.classes.begin(),
+                      weakest->count + added)};
 }
 
 /// Whether requests get cheaper as more of them ask for one key.
@@ -44,71 +63,74 @@ bool saves_work_under_load(const Scenario& scenario, const MetricValues& run) {
 
 class GrowthSearch {
  public:
-  GrowthSearch(const ConfigFile& config, const Scorecard& card, const Scenario& scenario,
+  GrowthSearch(const ConfigFile& config, const Scorecard& card, std::size_t normal_point,
                std::uint32_t jobs)
       : config_(config),
         card_(card),
         design_(card.designs[card.chosen]),
-        scenario_(scenario),
+        scenario_(config.scenario(normal_point)),
+        rate_(scalable_rate_of(config, normal_point)),
         runner_(RunnerOptions{.jobs = jobs}) {}
 
   std::optional<GrowthLimit> lowest_limit_in(const std::vector<std::size_t>& challenges) {
-    std::vector<RunRequest> requests;
-    requests.reserve(challenges.size());
-    for (const std::size_t c : challenges) requests.push_back(request(c, kLargerClusterFactor));
-    const std::vector<const RunRecord*> larger = runner_.run(requests);
-    std::vector<Candidate> candidates;
-    for (std::size_t i = 0; i < challenges.size(); ++i) {
-      // A shard list or an unsharded product has no larger cluster.
-      if (larger[i] == nullptr || !larger[i]->has_metrics()) return {};
-      add_candidates(challenges[i], larger[i]->metrics, candidates);
-    }
-    std::ranges::stable_sort(candidates, {},
-                             [](const Candidate& c) { return c.limit.load_factor; });
-    std::map<std::size_t, ResourceNeeds> on_twice_the_nodes;
-    for (const auto& [challenge, demand, limit] : candidates) {
-      if (!on_twice_the_nodes.contains(challenge)) {
-        requests = {request(challenge, 2 * kLargerClusterFactor)};
-        const RunRecord* run = runner_.run(requests).front();
-        if (run == nullptr || !run->has_metrics()) return {};
-        on_twice_the_nodes[challenge] = run->metrics.needs();
+    try {
+      for (const Candidate& candidate : candidates_in(challenges)) {
+        if (std::optional<GrowthLimit> limit = confirmed_limit(candidate)) return limit;
       }
-      if (is_limit_confirmed(demand, on_twice_the_nodes[challenge].demand[limit.resource]))
-        return limit;
+      return {};
+    } catch (const UsageError& e) {
+      return GrowthLimit{.design = design_.values,
+                         .load_factor = kUnknown,
+                         .nodes = nodes_,
+                         .obstacle = reason_of_first_problem(e.problems())};
+    } catch (const RunError&) {
+      return {};  // the designs differ in what the search changes
     }
-    return {};
   }
 
  private:
   struct Candidate {
     std::size_t challenge;
     double demand;
+    double events;  ///< of the run that has measured it
     GrowthLimit limit;
   };
 
-  RunRequest request(std::size_t challenge, std::uint32_t factor) const {
-    const std::string& name = card_.challenges[challenge];
-    return {.id = fmt::format("{} on {}x", name, factor),
-            .run = [this, &name, factor](const RunOptions& /*options*/) {
-              return run_on_larger_cluster(name, factor);
+  /// Throws UsageError if the config does not allow that many nodes.
+  RunRequest request(std::size_t challenge, std::uint32_t factor, double load_factor) {
+    const ClusterConfig& cluster = scenario_.cluster;
+    nodes_ = factor * cluster.nodes;
+    SweepValues values{{"/cluster/nodes", JsonValue::of_number(std::to_string(nodes_))}};
+    if (load_factor != 1 && rate_)
+      values.emplace_back(kRateTarget, rate_->value_at(load_factor * rate_->per_s));
+    const auto config = std::make_shared<const ConfigFile>(
+        config_of_cell(config_, {design_.values, card_.challenges[challenge]},
+                       grow_weakest_class(cluster, nodes_ - cluster.nodes), values));
+    return {.id = fmt::format("{} on {} nodes at {}x", challenge, nodes_, load_factor),
+            .run = [config](const RunOptions& /*options*/) {
+              return simulate(config->scenario(0), {});
             }};
   }
 
-  RunRecord run_on_larger_cluster(const std::string& challenge, std::uint32_t factor) const {
-    const ClusterConfig& cluster = scenario_.cluster;
-    std::vector<std::string> classes;
-    classes.reserve(cluster.classes.size());
-    for (std::size_t i = 0; i < cluster.classes.size(); ++i)
-      classes.push_back(
-          fmt::format("/cluster/classes/{}/count={}", i, factor * cluster.classes[i].count));
-    const SweepValues size{
-        {"/cluster/nodes", JsonValue::of_number(std::to_string(factor * cluster.nodes))}};
-    return simulate(config_of_cell(config_, {design_.values, challenge}, classes, size).scenario(0),
-                    {});
+  /// The lowest limit first.
+  std::vector<Candidate> candidates_in(const std::vector<std::size_t>& challenges) {
+    std::vector<RunRequest> requests;
+    requests.reserve(challenges.size());
+    for (const std::size_t c : challenges) requests.push_back(request(c, kLargerClusterFactor, 1));
+    const std::vector<const RunRecord*> larger = runner_.run(requests);
+    std::vector<Candidate> candidates;
+    for (std::size_t i = 0; i < challenges.size(); ++i) {
+      if (larger[i] != nullptr && larger[i]->has_metrics())
+        add_candidates(challenges[i], *larger[i], candidates);
+    }
+    std::ranges::stable_sort(candidates, {},
+                             [](const Candidate& c) { return c.limit.load_factor; });
+    return candidates;
   }
 
-  void add_candidates(std::size_t challenge, const MetricValues& larger,
+  void add_candidates(std::size_t challenge, const RunRecord& run,
                       std::vector<Candidate>& candidates) const {
+    const MetricValues& larger = run.metrics;
     const ScorecardCell& cell = design_.cells[challenge];
     const bool loads_every_node =
         has_stopped_falling(cell.run->metrics[kMeanCpuDemand], larger[kMeanCpuDemand]);
@@ -121,23 +143,43 @@ class GrowthSearch {
       candidates.push_back(
           {challenge,
            demand,
+           run.events,
            {.design = design_.values,
             .load_factor = factor,
-            .nodes = kLargerClusterFactor * scenario_.cluster.nodes,
+            .nodes = nodes_,
             .challenge = card_.challenges[challenge],
             .resource = r.kind,
             .is_on_every_node =
                 loads_every_node && r.kind != ResourceKind::row_lock && 3 * mean > demand,
             .is_lower_bound = saves_work_under_load(scenario_, larger),
-            .fails_on_these_nodes = !larger.challenge()->verdict.holds()}});
+            .failing_nodes = larger.challenge()->verdict.holds() ? 0 : nodes_}});
     }
+  }
+
+  /// Runs on twice the nodes, as close to the predicted limit as the events allow. A trace keeps
+  /// its load. A demand on every node shows in the mean, which chance does not raise.
+  std::optional<GrowthLimit> confirmed_limit(const Candidate& candidate) {
+    GrowthLimit limit = candidate.limit;
+    if (limit.is_on_every_node) return limit;
+    const double affordable = std::max(kMaxConfirmingEvents / candidate.events, 1.0);
+    const double load_factor = rate_ ? std::min(limit.load_factor, affordable) : 1;
+    const RunRecord* run =
+        runner_.run({request(candidate.challenge, 2 * kLargerClusterFactor, load_factor)}).front();
+    if (run == nullptr || !run->has_metrics()) return {};
+    const double demand = run->metrics.needs().demand[limit.resource] / load_factor;
+    if (!is_limit_confirmed(candidate.demand, demand)) return {};
+    limit.load_factor *= candidate.demand / demand;
+    limit.nodes = nodes_;
+    return limit;
   }
 
   const ConfigFile& config_;
   const Scorecard& card_;
   const ScoredDesign& design_;
-  const Scenario& scenario_;
+  const Scenario scenario_;
+  const std::optional<ScalableRate> rate_;
   Runner runner_;
+  std::uint32_t nodes_{};  ///< of the last request
 };
 
 }  // namespace
@@ -150,9 +192,8 @@ std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ran
   const auto point_of = [&](std::size_t challenge) {
     return std::ranges::find(config.points, design.cells[challenge].run->point, &Point::values);
   };
-  const Scenario scenario =
-      config.scenario(static_cast<std::size_t>(point_of(0) - config.points.begin()));
-  const ClusterConfig& cluster = scenario.cluster;
+  const auto normal = static_cast<std::size_t>(point_of(0) - config.points.begin());
+  const ClusterConfig cluster = config.scenario(normal).cluster;
   if (cluster.nodes > kMaxNodesForGrowth || cluster.autoscaling.on || point_of(0)->closed_loop)
     return {};
 
@@ -160,7 +201,7 @@ std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ran
   for (std::size_t c = 0; c < card.challenges.size(); ++c) {
     if (!point_of(c)->has_events) challenges.push_back(c);
   }
-  return GrowthSearch{config, card, scenario, jobs}.lowest_limit_in(challenges);
+  return GrowthSearch{config, card, normal, jobs}.lowest_limit_in(challenges);
 }
 
 }  // namespace shardsim

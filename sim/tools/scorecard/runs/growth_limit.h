@@ -9,8 +9,8 @@
 namespace shardsim {
 
 /// Repeats the recommended design's challenges without events on ten times the nodes, at today's
-/// load. The demand that this hardly lowers grows with the load at any cluster size, and gives the
-/// limit. Nullopt if no such limit is near, on a large cluster, and unless is_whole_scorecard().
+/// load. A demand that this hardly lowers gives the limit. Nullopt if no limit is near, on a large
+/// cluster, and unless is_whole_scorecard().
 std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ranking& ranking,
                                              std::uint32_t jobs);
 

@@ -24,7 +24,7 @@ bool needs_full_length(const Point& point, const Scenario& scenario) {
          std::ranges::any_of(scenario.operations(), is_sent_batch);
 }
 
-/// Whether the `shortened` run would cut off or miss something that has a time of its own.
+/// Whether the config has a stall, change or event at a fixed time, which a short run could miss.
 bool has_own_time_scale(const Scenario& shortened, Duration full_length) {
   const auto is_timed = [&](Duration at, std::optional<Duration> lasts) {
     return (at > Duration{0} && at != shortened.challenge.at) ||

@@ -1,12 +1,14 @@
 #include "sim/tools/scorecard/wording/cell_details.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "sim/config/json_value.h"
 #include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/scorecard/wording/design_price.h"
@@ -108,6 +110,8 @@ TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> 
       grid[2 + m].push_back({metrics[m] == kMaxStoredBytes || metrics[m] == kAddedPerDay
                                  ? readable_bytes(value)
                                  : format_table_value(metrics[m], value)});
+      if (metrics[m] == kPeakDemand && std::isfinite(value))
+        grid[2 + m].back().text = demand_text(value, bound_of_demand(*cell.runs, kPeakDemand));
       if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0)
         grid[2 + m].back().text += " (estimate)";
       if (metrics[m] == kDemandImbalance && is_imbalance_capped(cell.runs->runs[0]->metrics))

@@ -27,12 +27,6 @@ std::string headroom_text(const ScorecardCell& cell) {
   return percent > 0 ? fmt::format("{}% headroom", percent) : "no headroom";
 }
 
-/// "CPU at 38%"
-std::string peak_resource_text(const ScorecardCell& cell) {
-  return fmt::format("{} at {}%", description_of(cell.needs.highest().resource).label(),
-                     whole_percent_used(cell));
-}
-
 /// Has no leaders if no designs compete.
 Contest contest_of_point(const Ranking& ranking, std::size_t point) {
   for (const RankedGroup& group : ranking.groups) {
@@ -51,6 +45,12 @@ std::string reason_with_demand(const ScorecardCell& cell) {
 ScorecardCell with_cause_as_reason(ScorecardCell cell) {
   if (!cell.is_overloaded() || cell.run->metrics.challenge()->fails_at_any_load()) return cell;
   cell.reason = excess_demand_clause(cell.needs);
+  if (const ResourceNeeds& needs = cell.needs; description_of(needs.highest().resource).is_space())
+    cell.reason += ", with " + peak_resource_text(needs);
+  if (cell.has_errors_on_any_hardware()) {
+    cell.reason += fmt::format("; even with ample capacity, {} of the requests fail",
+                               format_percent(cell.needs.remaining_errors));
+  }
   cell.needs = {};
   return cell;
 }
@@ -108,7 +108,28 @@ std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card
          (safer == card.order.end() ? "" : ", or choose " + names[*safer]);
 }
 
-/// Says so if the load that a problem assumes overloads the whole cluster, whatever the design.
+/// Names the designs that might be closer than the closest, had all of their cells run.
+std::string unranked_rivals_line(const Scorecard& card, const std::vector<std::string>& names) {
+  const auto known_demand = [&](std::size_t d) {
+    return std::ranges::max(card.designs[d].cells, {}, &ScorecardCell::demand).demand();
+  };
+  const auto is_skipped = [](const ScorecardCell& c) {
+    return c.state == ScorecardCell::State::skipped;
+  };
+  std::vector<std::string> rivals;
+  for (const std::size_t d : card.order) {
+    const ScoredDesign& design = card.designs[d];
+    if (std::ranges::any_of(design.cells, is_skipped) && !design.is_baseline &&
+        design.cells[design.limiting].lacks_only_hardware() &&
+        known_demand(d) < known_demand(card.chosen))
+      rivals.push_back(names[d]);
+  }
+  if (rivals.empty()) return {};
+  return fmt::format("Not compared: {} may need less hardware, but did not run in every challenge",
+                     join_with_and(rivals));
+}
+
+/// Says so if the cluster is too small for the problem's default rate under every design.
 std::string assumed_load_line(const ProblemNotes& notes, const Scorecard& card) {
   if (!notes.is_rate_assumed || card.challenges[0] != kNormalChallenge) return {};
   double factor = HUGE_VAL;
@@ -248,7 +269,7 @@ std::string ScorecardText::describe_headroom(std::size_t design) const {
   const ScorecardCell& cell = d.cells[d.limiting];
   const bool is_tight = !d.has_headroom() && whole_percent_used(cell) < 100;
   return fmt::format("{}{} ({}{})", is_tight ? "only " : "", headroom_text(cell),
-                     peak_resource_text(cell),
+                     peak_resource_text(cell.needs),
                      d.cells.size() > 1 ? " in " + challenge_list({d.limiting}) : "");
 }
 
@@ -396,13 +417,13 @@ std::vector<std::string> ScorecardText::verdict() const {
           "challenge.window narrows that margin");
     lines.push_back(close_headroom_caution(r_, card_, quoted_));
     lines.push_back(close_bound_caution(r_, card_));
-
   } else if (card_.designs.size() == 1) {
     lines = {capitalized(chosen) + " " + describe_failure(card_.chosen)};
   } else {
     lines = {fmt::format("No {}{} holds in {}", noun_,
                          designs_that_hold().empty() ? "" : " but the baseline", scope()),
-             fmt::format("Closest: {} {}", chosen, describe_failure(card_.chosen))};
+             fmt::format("Closest: {} {}", chosen, describe_failure(card_.chosen)),
+             unranked_rivals_line(card_, quoted_)};
   }
   lines.insert(lines.end(),
                {assumed_load_line(r_.criteria.notes, card_), cache_count_line(card_),
@@ -484,7 +505,7 @@ std::string challenge_run_line(const RunRecord& run) {
   const ScorecardCell cell = judge_challenge_run(run);
   std::string line =
       cell.holds() ? fmt::format("Holds in \"{}\", with {} ({})", outcome->name,
-                                 headroom_text(cell), peak_resource_text(cell))
+                                 headroom_text(cell), peak_resource_text(cell.needs))
                    : fmt::format("Fails in \"{}\": {}", outcome->name, reason_with_demand(cell));
   if (cell.errors_before > 0)
     line += fmt::format("; {} errors while it adapts", format_percent(cell.errors_before));

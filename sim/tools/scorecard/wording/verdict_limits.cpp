@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <vector>
 
 #include "sim/metrics/challenge_metrics.h"
@@ -51,6 +52,9 @@ std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
   if (!notes.growth_limit || notes.growth_limit->design != card.designs[card.chosen].values)
     return {};
   const GrowthLimit& limit = *notes.growth_limit;
+  if (std::isnan(limit.load_factor))
+    return fmt::format("Growth: not measured, because {} nodes are invalid ({})", limit.nodes,
+                       limit.obstacle);
   const ResourceDescription& resource = description_of(limit.resource);
   const std::string cause =
       !resource.setting.empty() ? resource.phrase() + " does not grow with them"
@@ -58,9 +62,12 @@ std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
                                 : fmt::format("a hot key loads one {}", resource.noun);
   return fmt::format(
       "Growth: more nodes stop helping at {} {:.2g}x this load, because {} in \"{}\" (measured on "
-      "{} nodes{}; strengths stay shares of the load)",
+      "{} nodes; strengths stay shares of the load){}",
       limit.is_lower_bound ? "no less than" : "about", limit.load_factor, cause, limit.challenge,
-      limit.nodes, limit.fails_on_these_nodes ? ", where it already fails" : "");
+      limit.nodes,
+      limit.failing_nodes > 0
+          ? fmt::format("; on {} nodes, it fails even at this load", limit.failing_nodes)
+          : "");
 }
 
 std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
