@@ -107,7 +107,7 @@ TEST_F(SearchWithChallenges, WhyDiagnosesTheWorstSeedOfTheScorecard) {
   const auto seed = json_of_seeds("run")["scorecards"][0]["designs"][0]["cells"][0]["seed"];
   ASSERT_NE(seed, 1);
   expect_text(json_of_seeds("why")["points"][0]["challenge"],
-              fmt::format("under seed {} ", seed.dump()).c_str());
+              fmt::format("under seed {},", seed.dump()).c_str());
 }
 
 TEST_F(SearchWithChallenges, CompareNamesTheChallengeThatNoLongerHolds) {
