@@ -436,14 +436,14 @@ class RankingWriter {
         })));
   }
 
-  /// "; tight: disk space at 94%". A closed loop has no headroom on any cluster.
+  /// "; tight: disk space at 94%", of the worst seed. A closed loop has no headroom on any cluster.
   std::string lack_of_headroom(std::size_t design) const {
-    for (const RunRecord* run : r_.points[design].runs) {
-      const ResourceNeeds& needs = run->metrics.needs();
-      if (r_.criteria.closed_loop || needs.has_headroom(r_.criteria.notes.headroom)) continue;
-      return "; tight: " + peak_resource_text(needs);
-    }
-    return {};
+    const auto demand = [](const RunRecord* run) { return run->metrics.needs().highest().demand; };
+    const ResourceNeeds& needs =
+        std::ranges::max(r_.points[design].runs, {}, demand)->metrics.needs();
+    if (r_.criteria.closed_loop || needs.has_headroom(r_.criteria.notes.headroom)) return {};
+    if (needs.highest().resource == ResourceKind::cpu) return "; tight";
+    return "; tight: " + peak_resource_text(needs);
   }
 
   const Ranking& r_;
