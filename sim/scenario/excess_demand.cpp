@@ -121,7 +121,7 @@ class AmpleRun {
     return std::max(seconds(to - std::max(kStart + from_, run_.join_times()[node.index()])), 0.0);
   }
 
-  /// Load-aware clients avoid a weaker replica once it has a queue, which it never has here.
+  /// Load-aware routing avoids replicas with queues. Ample nodes have none, so weak ones get more.
   bool may_prefer_stronger_replicas() const {
     if (!run_.has_load_aware_routing() || scenario_.system_properties().replicas < 2) return false;
     const auto strength = [this](std::uint32_t i) {

@@ -235,7 +235,7 @@ std::vector<Expectation> default_slo_for_goal(AdviceGoal goal, const MetricValue
     all.push_back({.metric = kPeakDemand, .at_most = max_demand});
     return all;
   }
-  // Throughput covers every resource but space.
+  // A bound on throughput leaves headroom in all resources except disk and memory space.
   for (const ResourceDescription& r : kResourceKinds) {
     if (r.is_space() && first.needs().demand[r.kind] > 0)
       all.push_back({.metric = std::string{r.utilization}, .at_most = max_demand});

@@ -184,7 +184,7 @@ std::vector<TableCell> metric_column_cells(const Ranking& ranking, const std::st
     std::ranges::fill(letters, "");
   }
   std::vector<TableCell> cells;
-  // The imbalance of utilization is shown in place of that of demand where the two are equal.
+  // displayed_metric() substitutes these for kDemandImbalance, so they share its bound.
   const bool is_imbalance = metric == kImbalance || metric == kImbalanceOfAllNodes;
   for (std::size_t i = 0; i < series.size(); ++i) {
     const DemandBound bound =

@@ -236,7 +236,7 @@ class CapacityWriter {
 
   std::string format_load_margin(const SustainedLoad& design) const {
     if (!std::isfinite(design.headroom)) return {};
-    // The needs at the configured rate. Not all data grows with the rate, so space stays as it is.
+    // Scales the bottleneck's demand to the configured rate. Disk and memory space are not scaled.
     ResourceNeeds needs = design.metrics.needs();
     const ResourceKind bottleneck = needs.highest_load().resource;
     for (const ResourceDescription& r : kResourceKinds) {

@@ -436,7 +436,7 @@ class RankingWriter {
         })));
   }
 
-  /// "; tight: disk space at 94%", of the worst seed. A closed loop has no headroom on any cluster.
+  /// "; tight: disk space at 94%" if any seed lacks headroom. Closed loops always saturate.
   std::string lack_of_headroom(std::size_t design) const {
     const auto demand = [](const RunRecord* run) { return run->metrics.needs().highest().demand; };
     const ResourceNeeds& needs =

@@ -30,14 +30,14 @@ constexpr double kMaxRelevantGrowth = 10;
 /// About as many as a few cells of a default scorecard take.
 constexpr double kMaxConfirmingEvents = 4e6;
 
-/// A demand has a part that more nodes divide, and a fixed part. True if the fixed part is most of
-/// the demand on the larger cluster.
+/// Models the demand as fixed + divisible / nodes, where a hot key or a scatter-gather is fixed.
+/// True if the fixed term is more than half of the demand on the larger cluster.
 bool has_stopped_falling(double demand, double on_larger_cluster) {
   return on_larger_cluster > 2 * demand / (kLargerClusterFactor + 1);
 }
 
-/// Compares demands per unit of load. If the fixed part dominates, twice the nodes remove less than
-/// a quarter. An excess from chance, such as one expensive request, shrinks more at a higher load.
+/// Both demands are per unit of load. Doubling the nodes lowers a mostly fixed demand by under 25%.
+/// A peak from sampling noise, such as one expensive request, falls further at a higher load.
 bool is_limit_confirmed(double demand, double on_twice_the_nodes) {
   return on_twice_the_nodes > 0.75 * demand;
 }
@@ -156,8 +156,8 @@ class GrowthSearch {
     }
   }
 
-  /// Runs on twice the nodes, as close to the predicted limit as the events allow. A trace keeps
-  /// its load. A demand on every node shows in the mean, which chance does not raise.
+  /// Measures the candidate again on twice the nodes, at its predicted load or the highest that the
+  /// event budget allows. A demand on every node is no sampling noise, and needs no second run.
   std::optional<GrowthLimit> confirmed_limit(const Candidate& candidate) {
     GrowthLimit limit = candidate.limit;
     if (limit.is_on_every_node) return limit;
