@@ -22,7 +22,7 @@ struct ResourceNeeds {
   ResourceNeed highest() const;
   /// The same without space.
   ResourceNeed highest_load() const;
-  /// Whether the work of one key, or a quota, decides the demand on this resource.
+  /// True if more machines do not help: a quota, row lock, log consumer or hot key's core.
   bool is_independent_of_hardware(ResourceKind kind) const;
   /// Whether every resource keeps this share of its capacity free.
   bool has_headroom(double wanted) const { return highest().demand <= 1 - wanted; }

@@ -27,7 +27,7 @@ struct DemandWindow {
   const SystemReport& report;
 };
 
-/// Whether a quota has turned requests away in a window, which hides their work.
+/// True if a quota rejected requests in the window. Their work is then missing from the demand.
 bool is_throttled(const SystemReport& report, double window_s);
 
 /// Turns the work of a cluster in a window into shares of the capacity of the machines in `real`.

@@ -89,7 +89,7 @@ struct ScorecardCell {
   bool has_headroom() const { return holds() && needs.has_headroom(wanted_headroom); }
   /// Whether it fails, and needs more of a resource than the cluster has.
   bool is_overloaded() const;
-  /// Whether it is overloaded, and would also have too many errors without that.
+  /// True if the cell fails, and exceeds the allowed error rate even with ample capacity.
   bool has_errors_on_any_hardware() const;
   /// Whether it fails, but would hold on more or larger machines.
   bool lacks_only_hardware() const;
