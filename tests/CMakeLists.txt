@@ -208,13 +208,16 @@ if(TARGET shardsim_cli)
   add_test(NAME random.RelationsHoldForMaxThroughput COMMAND ${relations} --searches 1 --adaptive 0 --seeds 0 12)
   add_test(NAME random.CellsAgreeWithLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/verdicts.py
                                                       $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6 7 8)
+  add_test(NAME random.AnswersObeyTheLaws COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/laws.py $<TARGET_FILE:shardsim_cli>
+                                                  --seeds 0 4 7 9 14 16 21 22 23)
+  set_tests_properties(random.AnswersObeyTheLaws PROPERTIES LABELS "property;medium" TIMEOUT 600)
   foreach(system kv_store time_series feed video analytics orders)
     add_test(NAME released.FilesOnEachProduct.${system} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released/problem_files.py
                                                                 $<TARGET_FILE:shardsim_cli> ${system})
     set_tests_properties(released.FilesOnEachProduct.${system} PROPERTIES LABELS "property;medium" TIMEOUT 900)
   endforeach()
   foreach(topic checks stored_data real_costs strengths sizing shortcuts first_attempts result_files typed_values
-                time_scales demand)
+                time_scales demand harm steady_state)
     add_test(NAME problems.${topic} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/problems/${topic}.py $<TARGET_FILE:shardsim_cli>)
     set_tests_properties(problems.${topic} PROPERTIES LABELS "property;medium" TIMEOUT 900)
   endforeach()

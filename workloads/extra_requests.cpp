@@ -18,11 +18,12 @@ void ExtraConfig::describe(Fields& settings, std::span<const Operation> operatio
   settings.field("rate", rate,
                  "Their rate, instead of a share; evenly spaced, like a scheduled job.",
                  {Rate{0}, Rate{1e12}});
-  settings.field("keys", keys,
-                 "Number of random keys that get all these requests, each in one partition of what "
-                 "the operation reads, such as one tag; if omitted, keys are drawn as "
-                 "usual.",
-                 {1, 1'000'000});
+  settings.field(
+      "keys", keys,
+      "Number of keys that get all these requests, each in one partition of what the "
+      "operation reads, such as one tag. Keys with 1% of the normal requests come first, "
+      "and then random ones. If omitted, keys are drawn as usual.",
+      {1, 1'000'000});
   if (share.has_value() == (rate.per_second > 0))
     settings.objection("share", R"(give either a "share", such as 0.3, or a "rate")");
   std::vector<std::string_view> allowed;
@@ -37,16 +38,27 @@ void ExtraConfig::describe(Fields& settings, std::span<const Operation> operatio
 }
 
 ExtraRequests::ExtraRequests(std::span<const ExtraConfig> entries, Rate base_rate,
-                             std::uint64_t key_count, const WorkloadInput& input)
-    : key_count_(key_count), stream_(input.seed, Purpose::extra) {
+                             std::uint64_t key_count, std::uint64_t large_key_count,
+                             const WorkloadInput& input)
+    : key_count_(key_count),
+      large_key_count_(large_key_count),
+      stream_(input.seed, Purpose::extra),
+      window_start_(kStart + input.window_start.value_or(0ns)),
+      window_end_(kStart + input.duration) {
   for (const ExtraConfig& entry : entries) {
     const double per_s = entry.share ? *entry.share * base_rate.per_second : entry.rate.per_second;
     if (per_s <= 0) continue;
-    sources_.push_back({.operation = find_operation(input.operations, entry.operation).value(),
-                        .per_s = per_s,
-                        .is_poisson = entry.share.has_value(),
-                        .hot_keys = entry.keys.value_or(0),
-                        .from = kStart + entry.from});
+    const OperationId operation = find_operation(input.operations, entry.operation).value();
+    Source& source =
+        sources_.emplace_back(Source{.operation = operation,
+                                     .per_s = per_s,
+                                     .is_poisson = entry.share.has_value(),
+                                     .hot_keys = entry.keys.value_or(0),
+                                     .is_batch = input.operations[operation.index()].is_batch,
+                                     .from = kStart + entry.from});
+    // One request at the challenge's start and another in its window would double a rare job.
+    if (source.is_batch && per_s * seconds(window_end_ - window_start_) < 1)
+      source.from = std::max(source.from, window_start_);
   }
   find_next_time();
 }
@@ -66,10 +78,13 @@ ExtraRequests::Arrival ExtraRequests::take_next() {
   const auto entry = static_cast<std::uint32_t>(source - sources_.begin());
   const RandomBits bits = stream_.bits({.request = source->sent++, .entity = entry});
   source->next_ns += (source->is_poisson ? portable::exponential(bits.a) : 1) * 1e9 / source->per_s;
+  if (source->is_batch && next_time_ < window_start_ && source->next() >= window_end_)
+    source->next_ns = static_cast<double>((window_start_ - source->from).count());
   find_next_time();
   if (source->hot_keys == 0) return {.operation = source->operation};
   // All entries share one sequence of hot keys, so that a key can be both read and written.
   const DrawKey hot{.request = uniform_int_below(bits.b, source->hot_keys), .attempt = 1};
+  if (hot.request < large_key_count_) return {source->operation, hot.request};
   return {source->operation, uniform_int_below(stream_.bits(hot).a, key_count_)};
 }
 
@@ -77,7 +92,8 @@ double ExtraRequests::expected_until(Time end_time, std::optional<OperationId> o
   double requests = 0;
   for (const Source& source : sources_) {
     if (end_time > source.from && operation.value_or(source.operation) == source.operation)
-      requests += source.per_s * seconds(end_time - source.from);
+      requests +=
+          std::max(source.per_s * seconds(end_time - source.from), source.is_batch ? 1.0 : 0.0);
   }
   return requests;
 }

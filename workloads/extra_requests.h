@@ -21,11 +21,13 @@ struct ExtraConfig {
   void describe(Fields& settings, std::span<const Operation> operations);
 };
 
-/// The arrivals of all entries of `extra`, in order of time.
+/// The arrivals of all entries of `extra`, in order of time. An entry of batch work always has a
+/// request in the challenge's window, however rare it is.
 class ExtraRequests {
  public:
+  /// The first hot keys are the `large_key_count` keys from 0 on, and the others are random.
   ExtraRequests(std::span<const ExtraConfig> entries, Rate base_rate, std::uint64_t key_count,
-                const WorkloadInput& input);
+                std::uint64_t large_key_count, const WorkloadInput& input);
 
   struct Arrival {
     OperationId operation{};
@@ -43,6 +45,7 @@ class ExtraRequests {
     double per_s{};
     bool is_poisson{};
     std::uint32_t hot_keys{};
+    bool is_batch{};
     Time from{};
     double next_ns{};  ///< since `from`
     std::uint64_t sent{};
@@ -52,7 +55,10 @@ class ExtraRequests {
 
   std::vector<Source> sources_;
   std::uint64_t key_count_;
+  std::uint64_t large_key_count_;
   RandomStream stream_;
+  Time window_start_;
+  Time window_end_;
   Time next_time_{kNever};
 };
 

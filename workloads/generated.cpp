@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <iterator>
+#include <numeric>
 #include <vector>
 
 #include "workloads/peak_rate.h"
@@ -28,6 +30,23 @@ KeySpace make_key_space(const GeneratedConfig& config, std::uint64_t capacity, s
   return {capacity, config.keys.locality, seed, last ? config.keys.count : capacity};
 }
 
+/// Skew does not last if drift replaces the popular keys within a day.
+bool has_lasting_skew(const KeysConfig& keys) {
+  constexpr double kMinutesPerDay = 1440;
+  return effective_popularity_drift(keys) * kMinutesPerDay < 1;
+}
+
+/// Empty without a challenge, and where a popularity rank is not the index of a key.
+std::vector<double> shares_of_lasting_large_keys(const KeysConfig& keys,
+                                                 const Popularity& popularity,
+                                                 const WorkloadInput& input) {
+  if (!input.window_start || !has_lasting_skew(keys) ||
+      keys.distribution == KeyDistribution::ycsb_scrambled ||
+      keys.distribution == KeyDistribution::latest)
+    return {};
+  return shares_of_large_keys(popularity);
+}
+
 WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadInput& input,
                                   const Popularity& own_popularity) {
   const GeneratedConfig& normal =
@@ -41,9 +60,7 @@ WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadI
                           ? lasting_rate_of(normal.arrivals).per_second
                           : mean_rate(normal.arrivals, input.duration).per_second;
   for (double& per_s : history.per_s) per_s *= rate;
-  // Skew does not last if drift replaces the popular keys within a day.
-  constexpr double kMinutesPerDay = 1440;
-  if (history.follows_skew && effective_popularity_drift(normal.keys) * kMinutesPerDay < 1)
+  if (history.follows_skew && has_lasting_skew(normal.keys))
     history.popularity =
         &normal == &config ? own_popularity : make_key_draw(normal.keys, input.seed)->popularity();
   return history;
@@ -67,6 +84,7 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
       changes_(config.keys.flash, effective_popularity_drift(config.keys), config.keys.count,
                input.seed),
       popularity_(keys_->popularity()),
+      large_shares_(shares_of_lasting_large_keys(config.keys, popularity_, input)),
       zones_(std::max(input.zones, 1u)),
       constant_size_(config.value_size.bytes().kind() == Distribution::Kind::constant),
       keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),
@@ -77,11 +95,17 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
       think_stream_(input.seed, Purpose::think_time),
       newest_(config.keys.count - 1),
       run_duration_(input.duration),
-      extra_(config.extra, mean_rate_, config.keys.count, input),
+      extra_(config.extra, mean_rate_, config.keys.count, large_shares_.size(), input),
       history_(history_of_config(config, input, popularity_)) {
   for (const Operation& o : input.operations) {
     written_share_.push_back(o.updates ? static_cast<float>(config.update_share) : 1.0F);
   }
+  double first_rank = 0;
+  for (const PopularityGroup& group : popularity_.groups) {
+    lasting_shares_.push_back({static_cast<std::uint64_t>(first_rank), group.share_each});
+    first_rank += group.keys;
+  }
+  choose_keys_of_flash_crowds(input.seed);
   if (config.keys.distribution == KeyDistribution::measured) {
     const std::vector<HotKeyConfig>& hottest = config.keys.hottest;
     for (std::size_t i = 0; i < hottest.size() && i < config.keys.count; ++i) {
@@ -98,6 +122,37 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
   }
   // Popularity changes during the run, so the shares of keys over the whole run are unknown.
   if (changes_.has_flash_crowd_or_drift()) popularity_.groups.clear();
+}
+
+void GeneratedWorkload::choose_keys_of_flash_crowds(std::uint64_t seed) {
+  const KeysConfig& keys = config_.keys;
+  if (keys.flash.empty()) return;
+  std::vector<std::uint64_t> chosen;
+  for (std::size_t i = 0; i < keys.flash.size(); ++i) chosen.push_back(changes_.flash_key(i));
+  if (!large_shares_.empty())
+    chosen = raised_.emplace(keys.flash, large_shares_, chosen, seed).keys();
+  for (std::size_t i = 0; i < chosen.size(); ++i)
+    flash_shares_.push_back({chosen[i], flash_crowd_shares(keys.flash, keys.flash[i].at)[i]});
+}
+
+std::uint64_t GeneratedWorkload::changed_key(std::uint64_t drawn_key, RequestId request,
+                                             Time when) const {
+  return raised_ ? raised_->redirect(drawn_key, request, when)
+                 : changes_.apply_flash_crowds_and_drift(drawn_key, request, when);
+}
+
+double GeneratedWorkload::share_of_large_keys() const {
+  return std::accumulate(large_shares_.begin(), large_shares_.end(), 0.0);
+}
+
+double GeneratedWorkload::share_of_last_key() const {
+  const auto flash = std::ranges::find(flash_shares_, drawn_.index, &KeyShare::index);
+  const bool is_flash = flash != flash_shares_.end();
+  // A redirected request keeps the rank of the key that it was drawn for.
+  const std::uint64_t rank = is_flash ? drawn_.index : keys_->rank(drawn_);
+  const double lasting =
+      std::prev(std::ranges::upper_bound(lasting_shares_, rank, {}, &KeyShare::index))->share;
+  return is_flash ? std::max(lasting, flash->share) : lasting;
 }
 
 bool GeneratedWorkload::next(Request& request) {
@@ -254,8 +309,7 @@ void GeneratedWorkload::draw_of_class(Request& request, std::size_t request_clas
   } else {
     drawn_ = keys_->draw(request.id, newest_);
     if (changes_.has_flash_crowd_or_drift()) [[unlikely]]
-      drawn_.index =
-          changes_.apply_flash_crowds_and_drift(drawn_.index, request.id, request.intended_start);
+      drawn_.index = changed_key(drawn_.index, request.id, request.intended_start);
   }
   const std::uint64_t number = space_.key_number_of_popularity_rank(drawn_.index);
   request.key = space_.key(number);
@@ -289,7 +343,7 @@ Key GeneratedWorkload::further_key(const Request& request,
                                (std::uint64_t{key_index_in_request} << kRequestIdBits)};
   std::uint64_t index = keys_->draw(synthetic_id, request.system_payload().hash).index;
   if (changes_.has_flash_crowd_or_drift())
-    index = changes_.apply_flash_crowds_and_drift(index, synthetic_id, request.intended_start);
+    index = changed_key(index, synthetic_id, request.intended_start);
   return space_.key(space_.key_number_of_popularity_rank(index));
 }
 

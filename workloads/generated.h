@@ -11,10 +11,12 @@
 #include <vector>
 
 #include "sim/cluster/identified_keys.h"
+#include "sim/cluster/key_shares.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/alias.h"
 #include "workloads/arrivals.h"
 #include "workloads/extra_requests.h"
+#include "workloads/flash_crowds.h"
 #include "workloads/key_draw.h"
 #include "workloads/key_space.h"
 #include "workloads/mix.h"
@@ -48,7 +50,7 @@ struct GeneratedConfig {
 /// expected number of inserts plus six standard deviations; in a closed loop, as many inserts as
 /// there are initial keys. When the reserve is exhausted, inserts wrap around to the first inserted
 /// key.
-class GeneratedWorkload final : public Workload, public IdentifiedKeys {
+class GeneratedWorkload final : public Workload, public IdentifiedKeys, public KeyShares {
  public:
   GeneratedWorkload(const GeneratedConfig& config, const WorkloadInput& input);
 
@@ -66,6 +68,10 @@ class GeneratedWorkload final : public Workload, public IdentifiedKeys {
   void draw_of_class(Request& request, std::size_t request_class) override;
   std::optional<std::uint64_t> last_rank() const override;
   bool is_last_request_aimed() const override { return is_aimed_; }
+  double share_of_last_key() const override;
+  bool has_flash_crowd() const override { return !config_.keys.flash.empty(); }
+  double share_of_large_keys() const override;
+  bool is_last_key_large() const override { return drawn_.index < large_shares_.size(); }
   const Popularity& popularity() const override { return popularity_; }
   bool hottest_key_is_newest() const override;
   double key_count() const override { return static_cast<double>(config_.keys.count); }
@@ -99,6 +105,8 @@ class GeneratedWorkload final : public Workload, public IdentifiedKeys {
 
  private:
   std::uint64_t next_inserted_key_index();
+  void choose_keys_of_flash_crowds(std::uint64_t seed);
+  std::uint64_t changed_key(std::uint64_t drawn_key, RequestId request, Time when) const;
   void next_with_extra_requests(Request& request);
   double mean_extra_per_s(std::optional<OperationId> operation = {}) const;
   GeneratedConfig config_;
@@ -112,6 +120,7 @@ class GeneratedWorkload final : public Workload, public IdentifiedKeys {
   KeySpace space_;
   KeyChanges changes_;
   Popularity popularity_;
+  std::vector<double> large_shares_;  ///< of the keys 0, 1, … that a challenge raises
   std::uint32_t zones_;
   bool constant_size_;
   std::vector<std::uint32_t> keys_per_request_;  ///< key count, indexed by operation
@@ -136,6 +145,13 @@ class GeneratedWorkload final : public Workload, public IdentifiedKeys {
   std::optional<std::uint64_t> hot_key_{};  ///< of the extra request being drawn
   bool is_aimed_{};
   WorkloadHistory history_;
+  std::optional<RaisedKeys> raised_;  ///< replaces `changes_`, whose drift is negligible then
+  struct KeyShare {
+    std::uint64_t index{};
+    double share{};
+  };
+  std::vector<KeyShare> flash_shares_;    ///< of the key of each flash crowd
+  std::vector<KeyShare> lasting_shares_;  ///< of each key of a popularity group, by its first rank
 };
 
 /// One of YCSB's core workloads, under the name "ycsb_a" … "ycsb_f". All have records of 10 fields

@@ -38,7 +38,7 @@ std::uint64_t KeyChanges::apply_flash_crowds_and_drift(std::uint64_t drawn_key, 
                                                        Time when) const {
   for (std::size_t i = 0; i < flashes_.size(); ++i) {
     const FlashConfig& flash = flashes_[i];
-    if (when - kStart < flash.at || when - kStart - flash.at >= flash.lasting) continue;
+    if (!flash.is_active_at(when - kStart)) continue;
     const RandomBits bits =
         flash_stream_.bits({.request = request.value, .replica = static_cast<std::uint16_t>(i)});
     if (uniform_unit_interval(bits.a) < flash.share) return flash_key(i);
@@ -176,7 +176,9 @@ void KeysConfig::describe(Fields& settings) {
   } else if (locality == Locality::text) {
     settings.without_effect("new_keys", "new keys sort as text too (./locality)");
   }
-  settings.field("flash", flash, "Flash crowds: each makes one random key hot for a limited time.");
+  settings.field("flash", flash,
+                 "Flash crowds: each makes one random key hot for a limited time. In a challenge, "
+                 "they raise the keys that already have 1% of the requests, the largest first.");
   settings.field("drift", drift,
                  "Fraction of the popularity ranks that are reassigned to a random key per minute.",
                  {0, 60});

@@ -17,6 +17,7 @@ struct FlashConfig {
   Duration at{0};
   Duration lasting{30'000'000'000};  ///< how long the flash lasts; the config calls this `for`
   double share{0.2};
+  bool is_active_at(Duration time) const { return time >= at && time - at < lasting; }
   void describe(Fields& settings);
 };
 

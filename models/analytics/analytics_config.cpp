@@ -100,7 +100,8 @@ void AnalyticsConfig::describe_aggregation_settings(Fields& settings) {
 }
 
 void AnalyticsConfig::describe_event_settings(Fields& settings) {
-  settings.role(SettingRole::workload, {"late_share", "late_by", "users", "pages", "clients"});
+  settings.role(SettingRole::workload,
+                {"late_share", "late_by", "users", "pages", "clients", "retention"});
   static constexpr std::array<Option, 3> kDistinct{
       {{"none", "distinct users are not counted"},
        {"exact", "each sum carries the exact set of its users"},

@@ -21,7 +21,6 @@ std::optional<Key> PastOrders::key(std::uint64_t key_index) const {
   const RecordHistory::Owner owner = history_.owner_of(key_index, count_);
   const std::optional<Key> customer = customers_.key(owner.rank);
   if (!customer) return {};
-  // With `past_orders` each, these are the orders that requests read.
   const Order order =
       Order::historical_order(*customer, key_index - owner.rank * config_.past_orders);
   if (layout_.partitioned_by() != OrdersBy::customer)

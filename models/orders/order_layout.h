@@ -99,6 +99,8 @@ class PastOrders final : public Keys {
   double skewed_share() const override {
     return layout_.partitioned_by() == OrdersBy::customer ? history_.share_of_large_owners() : 0;
   }
+  /// The number of the largest customers that were split long ago.
+  std::uint64_t split_customers() const { return split_customers_; }
   /// The orders under the largest partition key.
   double largest_partition() const;
   std::vector<std::uint64_t> sorted_positions() const override;
@@ -115,7 +117,7 @@ class PastOrders final : public Keys {
   const RecordHistory& history_;
   std::size_t table_;
   double count_;
-  std::uint64_t split_customers_{};  ///< the largest ones, which were split long ago
+  std::uint64_t split_customers_{};
 };
 
 }  // namespace shardsim

@@ -1,8 +1,11 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -111,12 +114,39 @@ Orders::Orders(const StoreConfig& store, const OrdersConfig& config, const Syste
     if (by == config.partition_by || config.index_kind(by) == OrderIndex::local) continue;
     add_order_table(input.workload, by, config.index_kind(by) == OrderIndex::later);
   }
+  for (std::uint64_t rank = 0; rank < tables_[0].past->split_customers(); ++rank) {
+    if (const std::optional<Key> customer = workload_.key(rank)) split_since_.add(*customer) = 0;
+  }
+  counts_.split = split_since_.size();
+  declare_working_sets();
   cluster_.counters().add_without_warmup_reset(
       [this] { return view_struct_as_load_counters(counts_); });
   cluster_.counters().call_when_warmup_ends([this] {
     counts_ = {.split = counts_.split};
     in_doubt_time_.begin_measurement();
   });
+}
+
+void Orders::declare_working_sets() {
+  const auto is_sent = [this](std::string_view operation) {
+    return request_share_of_operation(workload_, orders.operations, operation) > 0;
+  };
+  const auto serves = [this](const OrderTable& t, const OrderTable* chosen) {
+    return &t == (chosen != nullptr ? chosen : tables_.data());
+  };
+  const double recent =
+      std::max({config_.recent_orders, is_sent("range") ? config_.range_orders : 0,
+                is_sent("batch") ? config_.batch_orders : 0});
+  // A list reads only the latest orders of a customer.
+  const double listed =
+      is_sent("list") ? workload_.key_count() * workload_.mean_rows_of(operation_named("list")) : 0;
+  for (const OrderTable& t : tables_) {
+    set_recent_data(*t.table, workload_.share_of_orders(recent));
+    if (config_.old_lookups > 0 && serves(t, table_for_id_lookup())) continue;
+    set_working_set(*t.table, serves(t, table_partitioned_by(OrdersBy::customer))
+                                  ? workload_.share_of_orders(listed)
+                                  : 0);
+  }
 }
 
 void Orders::report(SystemReport& report) const {

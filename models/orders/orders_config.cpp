@@ -42,8 +42,9 @@ void OrdersConfig::set_cluster(const ClusterConfig& cluster) {
 }
 
 void OrdersConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"customers", "lines", "retention", "past_orders",
-                                        "recent_orders", "range_orders", "batch_orders"});
+  settings.role(SettingRole::workload,
+                {"customers", "lines", "retention", "past_orders", "recent_orders", "old_lookups",
+                 "range_orders", "batch_orders"});
   static constexpr std::array<Option, 3> kIds{
       {{"random", "a random number"},
        {"time_ordered", "a timestamp, then a random number: new ids are adjacent in key order"},
@@ -105,6 +106,10 @@ void OrdersConfig::describe(Fields& settings) {
   settings.field("recent_orders", recent_orders,
                  "Requests for a single order choose among this many most recent orders.",
                  {1, 10'000'000});
+  settings.field("old_lookups", old_lookups,
+                 "Share of those requests that choose among all orders of a customer instead. "
+                 "Unlike recent orders, these may have left the memory.",
+                 {0, 1});
   settings.field("range_orders", range_orders, "Orders that a `range` query reads.",
                  {1, 1'000'000});
   settings.field("batch_orders", batch_orders, "Orders that a `batch` query reads.",

@@ -63,6 +63,7 @@ struct OrdersConfig {
   AutoCount auto_time_shards{};
   AutoCount auto_split_into{};
   std::optional<Duration> retention{};
+  double old_lookups{};
 
   /// The maximum number of salts (partition keys) per customer.
   static constexpr std::uint32_t kMaxSalts = 1024;

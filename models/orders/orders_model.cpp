@@ -107,6 +107,9 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
     if (is_size_stated || config_.retention) return {};
     return {{"/orders/past_orders", "{} stored orders per customer"}};
   }
+  std::vector<AssumedSetting> settings_of_disk_reads() const override {
+    return {{"/orders/old_lookups", "no lookup reaches an old order (old_lookups={})"}};
+  }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
     for (const OrdersBy by : {OrdersBy::customer, OrdersBy::order, OrdersBy::time}) {

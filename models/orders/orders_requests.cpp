@@ -155,6 +155,8 @@ Task<Reply> Orders::get_order_after_in_doubt_wait(CoordinatedRequest coordinated
 
 Task<Reply> Orders::read_order_by_id(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
+  coordinated.attempt->context.reads_recent_data =
+      Order::from_request(r).time >= Order::kOpening ? 1 : 0;
   if (const OrderTable* table = table_for_id_lookup()) {
     return table->table->get(coordinated, order_key(table->layout, Order::from_request(r)),
                              r.value_size, config_.records_per_order());
@@ -184,8 +186,9 @@ Task<Reply> Orders::list_orders(CoordinatedRequest coordinated, OrdersBy by) {
                   .row_size = record_size_of(r)};
   if (by == OrdersBy::customer) {
     query.limit = query.rows;
-    query.rows = workload_.order_count_of(order.customer) * config_.records_per_order();
+    query.rows = workload_.orders_of_listed_customer(r) * config_.records_per_order();
   }
+  coordinated.attempt->context.reads_recent_data = by == OrdersBy::time ? 1 : 0;
   const OrderTable* table = table_partitioned_by(by);
   if (table != nullptr) {
     const std::uint32_t n = salt_count(by, order);

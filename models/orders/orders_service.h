@@ -57,6 +57,7 @@ class Orders final : public ServiceByRows<Orders> {
   };
 
   void add_order_table(const Workload& customers, OrdersBy by, bool is_asynchronous);
+  void declare_working_sets();
 
   // Keys and routing.
 

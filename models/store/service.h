@@ -93,9 +93,13 @@ class Service : public System, public PartitionNames {
   Table& add_table(std::string name, const Keys& keys, Bytes record_size, const KeyScheme& scheme,
                    bool is_append_only = false);
 
-  /// Sets the fraction of a table's data that requests access. Only this working set occupies node
+  /// Sets the fraction of a table's data that reads touch. Only this working set occupies node
   /// memory.
   void set_working_set(const Table& table, double accessed_fraction);
+  /// Sets the fraction of a table's data that is recent, and belongs to the working set in any
+  /// case. It has priority in memory, since it has just been written. An attempt that reads only
+  /// such data sets JobContext::reads_recent_data.
+  void set_recent_data(const Table& table, double recent_fraction);
 
   /// Runs all `writes` in parallel. The reply has the slowest write's latency and fails if any
   /// write fails. `writes` is read when the task starts.
@@ -198,7 +202,11 @@ class Service : public System, public PartitionNames {
   std::span<const Operation> operations_;
   std::shared_ptr<Migrations> migrations_;
   std::vector<std::unique_ptr<Table>> tables_;
-  std::vector<double> working_set_fractions_;  ///< accessed fraction of each table's data
+  struct WorkingSet {
+    double accessed{1};
+    double recent{};
+  };
+  std::vector<WorkingSet> working_sets_;  ///< fractions of each table's data
   RandomStream service_;
   RandomStream network_random_;
   Path path_{*this};

@@ -38,7 +38,7 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
 
 Table& Service::add_table(std::string name, const Keys& keys, Bytes record_size,
                           const KeyScheme& scheme, bool is_append_only) {
-  working_set_fractions_.push_back(1);
+  working_sets_.emplace_back();
   Table& table = *tables_.emplace_back(
       std::make_unique<Table>(TableSetup{.cluster = cluster_,
                                          .config = config_,
@@ -58,8 +58,11 @@ Table& Service::add_table(std::string name, const Keys& keys, Bytes record_size,
 }
 
 void Service::set_working_set(const Table& table, double accessed_fraction) {
-  const auto at = std::ranges::find(tables_, &table, &std::unique_ptr<Table>::get);
-  working_set_fractions_[static_cast<std::size_t>(at - tables_.begin())] = accessed_fraction;
+  working_sets_[table.number()].accessed = accessed_fraction;
+}
+
+void Service::set_recent_data(const Table& table, double recent_fraction) {
+  working_sets_[table.number()].recent = recent_fraction;
 }
 
 // Startup and membership changes.
@@ -107,11 +110,15 @@ StorageShared::Data Service::working_set_bytes_by_node() const {
   for (std::size_t t = 0; t < tables_.size(); ++t) {
     const Shards& shards = tables_[t]->shards();
     const std::vector<double> bytes = shards.storage_bytes();
-    all.by_node.resize(std::max(all.by_node.size(), bytes.size()));
-    for (std::size_t i = 0; i < bytes.size(); ++i)
-      all.by_node[i] += working_set_fractions_[t] * bytes[i];
-    all.distinct += working_set_fractions_[t] * shards.key_count() *
-                    static_cast<double>(shards.record_size().count);
+    const auto add_to = [&](std::vector<double>& by_node, double fraction) {
+      by_node.resize(std::max(by_node.size(), bytes.size()));
+      for (std::size_t i = 0; i < bytes.size(); ++i) by_node[i] += fraction * bytes[i];
+      return fraction * shards.key_count() * static_cast<double>(shards.record_size().count);
+    };
+    const auto [accessed, recent] = working_sets_[t];
+    all.distinct += add_to(all.by_node, std::max(accessed - recent, 0.0));
+    if (recent > 0) all.recent_distinct += add_to(all.recent_by_node, recent);
+    add_to(all.stored_by_node, 1);
   }
   return all;
 }

@@ -128,11 +128,11 @@ TimeSeries::TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config,
   // In a write of many devices, an ordinary record costs only multi_put.
   ServiceConfig& costs = points_.shards().service_times();
   if (config.write_devices == 1) costs.multi_put = costs.put;
-  // The working set is each device's most recent points.
-  const double used = dynamic_cast<const TimeSeriesWorkload&>(input.workload).mean_bytes_accessed();
+  const auto read = dynamic_cast<const TimeSeriesWorkload&>(input.workload).bytes_read_per_device();
   const double stored = points_at_start_.count() / input.workload.key_count() *
                         static_cast<double>(points_.shards().record_size().count);
-  set_working_set(points_, std::min(used / stored, 1.0));
+  set_working_set(points_, std::min(read.all / stored, 1.0));
+  set_recent_data(points_, std::min(read.recent / stored, 1.0));
 }
 
 void TimeSeries::start() {

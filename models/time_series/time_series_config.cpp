@@ -98,7 +98,7 @@ bool sets_window(const PointsPreset& preset) {
 void TimeSeriesConfig::describe(Fields& settings) {
   settings.role(SettingRole::workload,
                 {"interval", "recent", "dashboard_devices", "history", "across", "late_share",
-                 "late_by", "write_devices", "devices", "chatty", "roll_over"});
+                 "late_by", "write_devices", "devices", "chatty", "roll_over", "retention"});
   const std::size_t before = preset;
   settings.choice(
       "preset", preset, time_series_preset_options(),

@@ -176,6 +176,7 @@ void TimeSeries::page_of_devices(const Request& request, std::uint32_t devices, 
 }
 
 Task<Reply> TimeSeries::read_last_point(CoordinatedRequest coordinated) {
+  coordinated.attempt->context.reads_recent_data = 1;
   const Request& r = coordinated.request();
   const std::int64_t window = record_window(r.key, send_time_since_run_start(r));
   scan_keys_.clear();
@@ -190,10 +191,12 @@ Task<Reply> TimeSeries::read_last_point(CoordinatedRequest coordinated) {
 }
 
 Task<Reply> TimeSeries::read_recent_points(CoordinatedRequest coordinated) {
+  coordinated.attempt->context.reads_recent_data = 1;
   return read_points_of_devices(coordinated, 1, config_.recent);
 }
 
 Task<Reply> TimeSeries::read_dashboard(CoordinatedRequest coordinated) {
+  coordinated.attempt->context.reads_recent_data = 1;
   return read_points_of_devices(coordinated, config_.dashboard_devices, config_.recent);
 }
 

@@ -21,8 +21,8 @@ inline constexpr const char* kPointsTable = "points";
 /// The time-series system: one table of points, with background work by PointMaintenance.
 class TimeSeries final : public ServiceByRows<TimeSeries> {
  public:
-  using Row = OperationRow<TimeSeries, TimeSeriesConfig,
-                           std::uint32_t (TimeSeriesWorkload::*)(Request&) const>;
+  using Row =
+      OperationRow<TimeSeries, TimeSeriesConfig, void (TimeSeriesWorkload::*)(Request&) const>;
   static const Row kOperations[];
   static std::span<const Operation> operations_for(const TimeSeriesConfig& config);
 

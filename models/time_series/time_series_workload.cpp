@@ -1,22 +1,23 @@
 #include "models/time_series/time_series_workload.h"
 
-#include <cstddef>
-#include <vector>
+#include <algorithm>
+#include <string_view>
 
+#include "models/systems.h"
 #include "models/time_series/time_series_service.h"
 
 namespace shardsim {
 
-double TimeSeriesWorkload::mean_bytes_accessed() const {
-  const std::vector<double> shares = operation_shares();
-  double bytes = 0;
-  double devices = 0;
-  for (std::size_t i = 0; i < shares.size(); ++i) {
-    Request r{.value_size = mean_value_size()};
-    devices += shares[i] * (this->*TimeSeries::kOperations[i].drawn)(r);
-    bytes += shares[i] * r.rows * static_cast<double>(r.value_size.count);
-  }
-  return devices > 0 ? bytes / devices : 0;
+TimeSeriesWorkload::BytesRead TimeSeriesWorkload::bytes_read_per_device() const {
+  const auto bytes_of = [this](std::string_view operation, std::uint64_t points) {
+    const double share = request_share_of_operation(*this, time_series.operations, operation);
+    return share > 0 ? static_cast<double>(points) * TimeSeriesConfig::kPoint.count : 0;
+  };
+  const double recent = std::max({static_cast<double>(mean_value_size().count),
+                                  bytes_of("recent", recent_points_per_device()),
+                                  bytes_of("dashboard", recent_points_per_device())});
+  return {recent, std::max({recent, bytes_of("history", points_per_device_in(config_.history)),
+                            bytes_of("across", points_per_device_in(config_.across))})};
 }
 
 void TimeSeriesWorkload::set_request_size(OperationId operation, Request& request) const {

@@ -22,41 +22,39 @@ class TimeSeriesWorkload final : public DerivedWorkload {
     return base_workload().further_key(request, index);
   }
 
-  /// How many bytes of a device's points a request reads or writes, on average.
-  double mean_bytes_accessed() const;
+  /// The bytes of a device's points that the reads touch.
+  struct BytesRead {
+    double recent{};  ///< by `last`, `recent` and `dashboard`, but at least one write
+    double all{};     ///< also by `history` and `across`
+  };
+  BytesRead bytes_read_per_device() const;
 
   /// The points that a query reads, which may be too many for Request::rows.
   static std::uint64_t points_read_by(const Request& query) {
     return query.system_payload().position;
   }
 
-  // Request sizes: the rows that each operation reads. Each function returns the number of devices
-  // whose points then stay in memory.
-  std::uint32_t set_write_size(Request& request) const {
-    if (config_.write_devices == 1) return 1;
+  // Request sizes: the rows that each operation reads.
+  void set_write_size(Request& request) const {
+    if (config_.write_devices == 1) return;
     request.rows = config_.write_devices;
     // further_key() needs the index of the newest device.
     request.system_payload().hash = static_cast<std::uint64_t>(key_count()) - 1;
-    return request.rows;
   }
-  std::uint32_t set_last_point_query_size(Request& request) const {
-    return set_points_of_devices(request, 1, 1);
+  void set_last_point_query_size(Request& request) const { set_points_of_devices(request, 1, 1); }
+  void set_recent_query_size(Request& request) const {
+    set_points_of_devices(request, 1, recent_points_per_device());
   }
-  std::uint32_t set_recent_query_size(Request& request) const {
-    return set_points_of_devices(request, 1, config_.point_count(config_.recent, config_.interval));
+  void set_dashboard_query_size(Request& request) const {
+    set_points_of_devices(request, config_.dashboard_devices, recent_points_per_device());
   }
-  std::uint32_t set_dashboard_query_size(Request& request) const {
-    return set_points_of_devices(request, config_.dashboard_devices,
-                                 config_.point_count(config_.recent, config_.interval));
+  void set_history_query_size(Request& request) const {
+    set_points_of_devices(request, 1, points_per_device_in(config_.history));
   }
-  std::uint32_t set_history_query_size(Request& request) const {
-    return set_points_of_devices(request, 1, points_per_device_in(config_.history));
-  }
-  std::uint32_t set_all_devices_query_size(Request& request) const {
+  void set_all_devices_query_size(Request& request) const {
     set_point_count(request,
                     key_count() * static_cast<double>(points_per_device_in(config_.across)));
     request.value_size = Bytes{0};  // nodes aggregate locally and return no rows
-    return 0;
   }
 
  protected:
@@ -67,10 +65,12 @@ class TimeSeriesWorkload final : public DerivedWorkload {
   std::uint64_t points_per_device_in(Duration time_span) const {
     return config_.point_count(config_.clamp_to_retention(time_span), config_.query_resolution());
   }
-  static std::uint32_t set_points_of_devices(Request& request, std::uint32_t devices,
-                                             std::uint64_t points_each) {
+  std::uint64_t recent_points_per_device() const {
+    return config_.point_count(config_.recent, config_.interval);
+  }
+  static void set_points_of_devices(Request& request, std::uint32_t devices,
+                                    std::uint64_t points_each) {
     set_point_count(request, devices * static_cast<double>(points_each));
-    return devices;
   }
   static void set_point_count(Request& request, double count) {
     const std::uint64_t points = ReadQuery::row_count_of(count);

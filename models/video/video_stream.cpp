@@ -87,7 +87,8 @@ void VideoStream::shape(Request& request) {
   // The drawn video's key depends on the seed, so this hash does too.
   const std::uint64_t hash = hash_integer(request.key.hash ^ hash_integer(request.id.value));
   last_was_rising_ = !uploads && uniform_unit_interval(hash) <
-                                     viral_creator_share_at(request.intended_start - kStart);
+                                     chance_of_redirection(
+                                         viral_creator_share_at(request.intended_start - kStart));
   request.system_payload() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
   if (last_was_rising_) {
     const std::uint64_t video = hash_integer(hash_integer(hash) % config_.rising.videos);
@@ -116,6 +117,13 @@ void VideoStream::draw_video_by_view_count(Request& request, bool is_upload) {
     rank_ = views_->draw(bits.a);
     request.key = catalogue_.imported_videos()->key(rank_);
   }
+}
+
+double VideoStream::chance_of_redirection(double viral_share) const {
+  if (viral_share == 0 || shares_ == nullptr || views_) return viral_share;
+  const double large = shares_->share_of_large_keys();
+  return shares_->is_last_key_large() ? (viral_share - (1 - large)) / large
+                                      : viral_share / (1 - large);
 }
 
 /// The viral creator's share of the requests at a time of the run.

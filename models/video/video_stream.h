@@ -8,6 +8,7 @@
 
 #include "models/video/catalogue.h"
 #include "sim/cluster/identified_keys.h"
+#include "sim/cluster/key_shares.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/alias.h"
 
@@ -76,6 +77,9 @@ class VideoStream final : public DerivedWorkload, public IdentifiedKeys {
 
  private:
   double viral_creator_share_at(Duration time) const;
+  /// The probability that the last request goes to the viral creator, who takes the requests of
+  /// lasting large keys only if the others do not suffice.
+  double chance_of_redirection(double viral_share) const;
   /// Gives a list of the trending tag, or an aimed one, its tag, and a tag list also its key.
   void aim_at_hot_tag(Request& request);
   void draw_video_by_view_count(Request& request, bool is_upload);
@@ -88,6 +92,7 @@ class VideoStream final : public DerivedWorkload, public IdentifiedKeys {
   std::optional<WeightedNumbers> views_;
   Popularity popularity_;  ///< key popularity of the videos in the catalog file
   RandomStream stream_;
+  const KeyShares* shares_{dynamic_cast<const KeyShares*>(&base_workload())};  ///< null for a trace
   std::uint64_t rank_{};    ///< the popularity rank of the last request's video
   bool last_was_rising_{};  ///< whether the last request was for the creator who goes viral
   bool last_was_hot_tag_{};

@@ -41,6 +41,7 @@ function outcomeOf({ result, error }) {
   const facts = [
     result.holds ? result.verdict.replaceAll(/"(.*?)"/g, '“$1”') : result.reason,
     result.holds && challenge.ideal_over_all && `${percent(challenge.moved_over_all)} of the data moves; the ideal is ${percent(challenge.ideal_over_all)}`,
+    result.holds && challenge.judged_moved_over_all < challenge.moved_over_all && `${percent(challenge.judged_moved_over_all)} moves apart from indivisible large keys`,
     caches?.count && `it adds ${caches.count} cache ${caches.count === 1 ? 'machine' : 'machines'}`,
     result.holds && replication.stale_reads && `${percent(replication.stale_fraction)} of the reads are stale`,
   ];

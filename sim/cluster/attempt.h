@@ -64,7 +64,7 @@ struct WaitTicket {
 /// The attempt's deadline, priority and tracing state, as nodes and the network need them. Jobs
 /// point to it, so it is kept small.
 struct JobContext {
-  static constexpr unsigned kTieBits = 32 - kWorkOriginBits;
+  static constexpr unsigned kTieBits = 31 - kWorkOriginBits;
   static constexpr std::uint32_t kNoTie = (1u << kTieBits) - 1;
   static constexpr std::uint8_t kMaxTraced = 63;
 
@@ -72,6 +72,8 @@ struct JobContext {
   /// Slot of the attempt's pair of tied requests; see TiedRequests.
   std::uint32_t tie : kTieBits{kNoTie};
   WorkOrigin origin : kWorkOriginBits{kBackgroundWork};
+  /// Whether it reads records that were written recently; see Service::set_recent_data().
+  std::uint32_t reads_recent_data : 1 {0};
   std::uint16_t tie_generation{};
   Priority priority{Priority::background};
   bool second : 1 {false};      ///< whether the attempt is the hedge of its pair

@@ -92,6 +92,9 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   f.field("crash_leader", crash_leader,
           "Crashes the node that, at that time, leads the partition of the most popular key; none "
           "if that partition has no leader then.");
+  f.field("crash_fullest", crash_fullest,
+          "Crashes the node that stores the most data at that time, unless `crash` names nodes.");
+  if (!crash.empty()) f.without_effect("crash_fullest", "the event names its nodes (./crash)");
   f.field("outage", outage,
           "Regions, zones or racks whose nodes and caches all crash, as in [\"region0/zone1\"].");
   f.choice("disk", disk, kDisks, "Whether stored data survives the crash or outage.");
@@ -134,18 +137,18 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   f.field("for", lasting, "Duration of the fault; if omitted, it lasts until the end of the run.",
           {Duration{1}, Duration::max()});
   const int kinds = (add_nodes || add_percent ? 1 : 0) + (remove_random || remove_percent ? 1 : 0) +
-                    (remove.empty() ? 0 : 1) + (crash.empty() ? 0 : 1) + (crash_leader ? 1 : 0) +
-                    (outage.empty() ? 0 : 1) + (pause.empty() ? 0 : 1) + (slow.empty() ? 0 : 1) +
-                    (cut_off.empty() ? 0 : 1) + (has_partition ? 1 : 0) + (loss ? 1 : 0) +
-                    (restore.empty() ? 0 : 1) + (resize.empty() ? 0 : 1) +
+                    (remove.empty() ? 0 : 1) + (crash.empty() && !crash_fullest ? 0 : 1) +
+                    (crash_leader ? 1 : 0) + (outage.empty() ? 0 : 1) + (pause.empty() ? 0 : 1) +
+                    (slow.empty() ? 0 : 1) + (cut_off.empty() ? 0 : 1) + (has_partition ? 1 : 0) +
+                    (loss ? 1 : 0) + (restore.empty() ? 0 : 1) + (resize.empty() ? 0 : 1) +
                     (crash_caches.empty() ? 0 : 1) + (flush_caches.empty() ? 0 : 1);
   if (kinds != 1) {
     f.objection(
         "at",
         fmt::format(
             "an event does one thing, this one {}; one of add_nodes, remove, remove_random, "
-            "crash, crash_leader, outage, pause, slow, cut_off, partition, loss, restore, resize, "
-            "crash_caches or flush_caches",
+            "crash, crash_fullest, crash_leader, outage, pause, slow, cut_off, partition, loss, "
+            "restore, resize, crash_caches or flush_caches",
             kinds == 0 ? "does nothing" : fmt::format("does {}", kinds)));
   }
   if (!slow.empty() && !factor) {

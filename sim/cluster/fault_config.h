@@ -61,6 +61,7 @@ struct EventConfig {
   /// Set if the config gives `add_nodes` or `remove_random` in percent of the initial nodes.
   std::optional<double> add_percent{};
   std::optional<double> remove_percent{};
+  bool crash_fullest{};  ///< crashes the node that stores the most, unless `crash` names nodes
   static constexpr std::string_view kAllCaches = "all";
   bool flushes_all_caches() const { return std::ranges::count(flush_caches, kAllCaches) > 0; }
   /// The caches that the event crashes or flushes.
@@ -68,7 +69,9 @@ struct EventConfig {
     return crash_caches.empty() ? flush_caches : crash_caches;
   }
   /// Whether the event crashes nodes, however it selects them.
-  bool crashes_nodes() const { return !crash.empty() || crash_leader || !outage.empty(); }
+  bool crashes_nodes() const {
+    return !crash.empty() || crash_fullest || crash_leader || !outage.empty();
+  }
   bool makes_nodes_unreachable() const {
     return crashes_nodes() || !pause.empty() || !cut_off.empty() || has_partition;
   }

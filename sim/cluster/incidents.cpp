@@ -6,6 +6,7 @@
 
 #include "sim/cluster/cache_machines.h"
 #include "sim/cluster/system.h"
+#include "sim/cluster/system_report.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
@@ -50,6 +51,14 @@ std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& topo
   const std::uint32_t zones = topology_config.regions * topology_config.zones;
   if (scope == FaultScope::region) return topology_config.regions;
   return scope == FaultScope::zone ? zones : zones * topology_config.racks;
+}
+
+/// The first of equally full nodes.
+NodeId fullest_node_of(const System& system) {
+  SystemReport report;
+  system.report(report);
+  const std::vector<double>& bytes = report.storage_bytes;
+  return NodeId{static_cast<std::uint32_t>(std::ranges::max_element(bytes) - bytes.begin())};
 }
 
 /// `scope` must not be FaultScope::node.
@@ -215,6 +224,7 @@ std::vector<NodeId> Incidents::affected_nodes(const EventConfig& event_config) c
     const NodeId leader = system_.leader_of_first_key();
     return leader == kNoNode ? std::vector<NodeId>{} : std::vector{leader};
   }
+  if (event_config.crash_fullest && event_config.crash.empty()) return {fullest_node_of(system_)};
   if (event_config.outage.empty()) {
     for (const auto* nodes :
          {&event_config.crash, &event_config.pause, &event_config.slow, &event_config.cut_off}) {

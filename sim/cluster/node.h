@@ -187,6 +187,7 @@ class alignas(64) Node {
       process.resume();
     }
 
+    bool reads_recent_data() const { return context_ != nullptr && context_->reads_recent_data; }
     WaitTicket wait_ticket() const { return wait_ticket_of(context_); }
     JobEnd end() const { return end_; }
     Served served() const { return {end_, waiting_, queued_, service_}; }

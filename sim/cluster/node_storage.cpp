@@ -1,6 +1,7 @@
 #include "sim/cluster/node_storage.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "sim/cluster/run_history.h"
@@ -16,6 +17,8 @@ constexpr Duration kSlice = 3ms;
 constexpr Duration kRetry = 100ms;
 // Bytes of contiguous records per disk read: Linux's read-ahead size.
 constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
+// The share of the memory that older data keeps even if the recent data does not fit.
+constexpr double kMinMemoryOfOlderData = 0.01;
 
 /// The number of disk reads for the byte range [start_offset, end_offset) of contiguous records.
 std::uint32_t disk_reads_for_byte_range(Bytes end_offset, Bytes start_offset = {}) {
@@ -76,33 +79,50 @@ Duration NodeStorage::scaled_by_slowdown(Duration nominal_duration) const {
 
 // Declaring a job's storage needs.
 
-bool NodeStorage::access_page_cache(std::uint64_t record, Bytes size) {
-  if (!config_.reads_from_disk() || shared_.ages == nullptr) return true;
+bool NodeStorage::update_page_caches() {
+  if (!config_.reads_from_disk() || shared_.ages == nullptr) return false;
   if (shared_.outdated) shared_.recompute_stored_bytes_per_node();
-  if (!memory_) memory_.emplace(*shared_.ages, config_.memory);
   if (counted_ != shared_.counted) {
     counted_ = shared_.counted;
-    const std::vector<double>& by_node = shared_.data.by_node;
-    const double bytes = node_.id().index() < by_node.size() ? by_node[node_.id().index()] : 0;
-    if (bytes > 0) memory_->set_data_size(bytes, std::min(1.0, bytes / shared_.data.distinct));
+    const StorageShared::Data& data = shared_.data;
+    const auto own = [index = node_.id().index()](const std::vector<double>& by_node) {
+      return index < by_node.size() ? by_node[index] : 0;
+    };
+    const auto resize = [&](std::optional<NodeMemory>& cache, double capacity, double bytes,
+                            double distinct) {
+      if (!cache) cache.emplace(*shared_.ages, Bytes{std::llround(capacity)});
+      if (bytes > 0) cache->set_data_size(bytes, std::min(1.0, bytes / distinct));
+    };
+    const auto memory = static_cast<double>(config_.memory.count);
+    const double recent = own(data.recent_by_node);
+    if (!data.recent_by_node.empty()) resize(recent_memory_, memory, recent, data.recent_distinct);
+    resize(memory_, std::max(memory - recent, kMinMemoryOfOlderData * memory), own(data.by_node),
+           data.distinct);
+    exceeds_memory_ = own(data.stored_by_node) > memory;
   }
   if (incarnation_ != node_.incarnation()) {
     incarnation_ = node_.incarnation();
     memory_->clear();
+    if (recent_memory_) recent_memory_->clear();
   }
-  return memory_->access_record(record, size);
+  return true;
+}
+
+bool NodeStorage::access_page_cache(std::uint64_t record, Bytes size, bool is_recent) {
+  return !update_page_caches() ||
+         (is_recent && recent_memory_ ? recent_memory_ : memory_)->access_record(record, size);
 }
 
 std::uint32_t NodeStorage::look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
-                                                        Bytes bytes_already_read) {
+                                                        Bytes bytes_already_read, bool is_recent) {
   ++shared_.counters.reads;
-  if (access_page_cache(record, size)) return 0;
+  if (access_page_cache(record, size, is_recent)) return 0;
   ++shared_.counters.misses;
   return disk_reads_for_byte_range(bytes_already_read + size, bytes_already_read);
 }
 
 void NodeStorage::read(Node::Job& job, std::uint64_t record, Bytes size) {
-  job.set_disk_reads(look_up_and_count_disk_reads(record, size));
+  job.set_disk_reads(look_up_and_count_disk_reads(record, size, {}, job.reads_recent_data()));
 }
 
 void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
@@ -111,13 +131,13 @@ void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
 }
 
 void NodeStorage::add_sequential_io(Node::Job& job, Bytes size, bool modifies_data) {
-  if (config_.reads_from_disk() && memory_ && !memory_->is_fully_cached())
+  if (config_.reads_from_disk() && memory_ && (exceeds_memory_ || !memory_->is_fully_cached()))
     job.set_disk_reads(disk_reads_for_byte_range(size));
   if (modifies_data) mark_dirty_for_snapshot();
 }
 
 void NodeStorage::record_served_write(std::uint64_t record, Bytes size) {
-  access_page_cache(record, size);
+  access_page_cache(record, size, /*is_recent=*/true);
   mark_dirty_for_snapshot();
   if (!config_.compacts) return;
   unmerged_ += size;

@@ -27,10 +27,14 @@ struct StorageShared {
   std::vector<Duration> disk_busy{};  ///< by node: disk busy time, summed over queue slots
   /// Last-access ages of records; null until set_dataset().
   std::unique_ptr<AccessAgeDistribution> ages{};
-  /// Bytes stored on each node, and total bytes of distinct records.
+  /// The working set without the recent data: its bytes on each node, and without replicas.
   struct Data {
     std::vector<double> by_node{};
     double distinct{};
+    /// The same of the recent data, which has priority in memory; empty if there is none.
+    std::vector<double> recent_by_node{};
+    double recent_distinct{};
+    std::vector<double> stored_by_node{};  ///< all data, whether requests read it or not
   };
   std::function<Data()> count{};
   Data data{};
@@ -76,7 +80,7 @@ class NodeStorage {
   /// contiguous data that the request has already read, whose read-ahead may cover some of these
   /// records.
   std::uint32_t look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
-                                             Bytes bytes_already_read = {});
+                                             Bytes bytes_already_read = {}, bool is_recent = false);
   /// Declares that `job` writes a record. With a log, it completes after the next flush.
   void write(Node::Job& job, std::uint64_t record, Bytes size);
   /// The job sequentially reads migrating data. With `modifies_data`, it also stores or later
@@ -142,7 +146,10 @@ class NodeStorage {
   void mark_dirty_for_snapshot();
   Process run_periodic_snapshots();
   Duration scaled_by_slowdown(Duration nominal_duration) const;
-  bool access_page_cache(std::uint64_t record, Bytes size);
+  /// Sizes the caches after data has moved, and empties them after a crash. False if all data is
+  /// taken to be in memory.
+  bool update_page_caches();
+  bool access_page_cache(std::uint64_t record, Bytes size, bool is_recent);
 
   Simulation& simulation_;
   Node& node_;
@@ -159,8 +166,10 @@ class NodeStorage {
   std::optional<RandomPauses> stalls_;
 
   std::optional<NodeMemory> memory_;
-  std::uint32_t counted_{};      ///< StorageShared::counted when memory_ was last sized
-  std::uint32_t incarnation_{};  ///< the node's incarnation in which memory_ was filled
+  std::optional<NodeMemory> recent_memory_;  ///< empty unless the system declares recent data
+  bool exceeds_memory_{};                    ///< whether the node stores more than fits
+  std::uint32_t counted_{};                  ///< StorageShared::counted when memory_ was last sized
+  std::uint32_t incarnation_{};              ///< the node's incarnation in which memory_ was filled
   Permits disk_slots_;
   std::uint64_t access_count_{};
 

@@ -31,6 +31,8 @@ class StatedAssumptions {
   virtual std::vector<AssumedSetting> settings_of_stored_size(bool /*is_size_stated*/) const {
     return {};
   }
+  /// The settings that decide how many reads miss the memory, if that is limited.
+  virtual std::vector<AssumedSetting> settings_of_disk_reads() const { return {}; }
   /// A ratio of costs that decides the result; empty if there is none.
   virtual std::string deciding_costs(const ServiceConfig& /*service*/, Bytes /*value_size*/) const {
     return {};

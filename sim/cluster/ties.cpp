@@ -16,7 +16,7 @@ void TiedRequests::create_tied_attempt_pair(std::uint64_t request, std::uint16_t
     // Reserves the free list now, so that releasing a tie's slot never allocates.
     free_.reserve(ties_.capacity());
   }
-  SHARDSIM_CHECK(free_.back() < JobContext::kNoTie, "fewer than 2^23 requests are tied at once");
+  SHARDSIM_CHECK(free_.back() < JobContext::kNoTie, "fewer than 2^22 requests are tied at once");
   context.tie = free_.back() & JobContext::kNoTie;
   free_.pop_back();
   Tie& t = ties_[context.tie];

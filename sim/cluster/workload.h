@@ -82,6 +82,9 @@ struct WorkloadInput {
   /// The names of the system's columns, whose cells a trace supplies; empty for a system without
   /// named columns.
   std::span<const std::string> columns{};
+  /// Under a challenge: when it begins, and when its window does. The window ends with the run.
+  Duration challenge_start{};
+  std::optional<Duration> window_start{};
 };
 
 /// The source of a run's requests. Every random draw depends only on the seed and the request, so

@@ -4,12 +4,23 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 
 namespace shardsim {
 
 namespace {
+
+/// In the order of JoinRelief.
+constexpr auto kJoinReliefNames =
+    std::to_array<std::string_view>({"", "existing_data", "later_data", "nothing"});
+
+JoinRelief join_relief_named(std::string_view name) {
+  const auto index = std::ranges::find(kJoinReliefNames, name) - kJoinReliefNames.begin();
+  return index < std::ssize(kJoinReliefNames) ? static_cast<JoinRelief>(index)
+                                              : JoinRelief::no_join;
+}
 
 struct FullestSpace {
   std::string_view name{};
@@ -28,7 +39,7 @@ FullestSpace fullest_space_of(const ChallengeMetrics& run) {
 void describe_challenge_verdict(const ChallengeVerdict& verdict, MetricSink& sink) {
   sink.integer("holds", verdict.holds() ? 1 : 0,
                "1 if the design holds: few errors in the window, no data lost, no growing "
-               "queue or backlog, no stalled migration, between half and twice the ideal share of "
+               "queue or backlog, no stalled migration, at most twice the ideal share of "
                "the data moved, all bounds met, no limit broken and no call refused. Otherwise 0.");
   sink.called("the share of runs in which the design holds", "holds");
   sink.more_is_better();
@@ -63,6 +74,14 @@ void describe_challenge_requests(const ChallengeMetrics& run, MetricSink& sink) 
   sink.number("error_fraction", ratio(run.errors, run.requests), "Error rate in the window.",
               kFraction);
   sink.called("the error rate in the window", "errors in window");
+  sink.number("rate_limited_fraction", run.seen.rate_limited,
+              "The part of error_fraction that /store/limits/key_rate_limit has rejected; null "
+              "without that limit, or if provisioned capacity throttles too.",
+              kFraction);
+  sink.called("the share of the requests that the rate limit rejects", "rate-limited");
+  sink.number("other_error_fraction", run.seen.error_rate - run.seen.rate_limited,
+              "The rest of error_fraction; null whenever rate_limited_fraction is.", kFraction);
+  sink.called("the error rate apart from the rate limit", "other errors");
 }
 
 void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
@@ -88,6 +107,13 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.number("ideal_over_all", run.seen.ideal_moved,
               "Share of the cluster that joins or leaves; null if no node does.");
   sink.called("the ideal share of the data to move", "ideal to move");
+  sink.number("judged_moved_over_all", run.seen.moved_without_large_keys,
+              "The share that may be at most twice the ideal. It is moved_over_all or, if that is "
+              "too much, what remains without indivisible large keys.");
+  sink.called("the share of the data planned to move, without large keys",
+              "moves without large keys");
+  sink.text("new_nodes_get", kJoinReliefNames[static_cast<std::size_t>(run.relief)],
+            "What joining nodes get: existing_data, later_data or nothing; empty without a join.");
   sink.number("fullest_node_bytes", run.fullest_node_bytes,
               "The most data on any node, now or after a running migration.");
   sink.called("the data on the fullest node", "fullest node");
@@ -189,19 +215,21 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
   };
   const std::optional<DesignCheck> failure = design_check_named(text("failure"));
   if (!failure) return {};
-  return ChallengeOutcome{
-      .name = text("name"),
-      .verdict = {*failure, text("cell"), text("reason")},
-      .errors = number("error_fraction"),
-      .errors_before = number("error_before_fraction"),
-      .peak_utilization = number("peak_utilization"),
-      .peak_resource = text("peak_resource"),
-      .bounds = stored_challenge_bounds(*stored),
-      .is_streaming =
-          streams_for_nodes_between(metrics, number("window_start_s"), number("window_end_s")),
-      .space_utilization = number("space_utilization"),
-      .space = text("space"),
-      .moves_too_much = number("moved_over_all") > kMaxMovedFactor * number("ideal_over_all")};
+  const char* const moved =
+      stored->contains("judged_moved_over_all") ? "judged_moved_over_all" : "moved_over_all";
+  return ChallengeOutcome{.name = text("name"),
+                          .verdict = {*failure, text("cell"), text("reason")},
+                          .errors = number("error_fraction"),
+                          .errors_before = number("error_before_fraction"),
+                          .peak_utilization = number("peak_utilization"),
+                          .peak_resource = text("peak_resource"),
+                          .bounds = stored_challenge_bounds(*stored),
+                          .is_streaming = streams_for_nodes_between(
+                              metrics, number("window_start_s"), number("window_end_s")),
+                          .space_utilization = number("space_utilization"),
+                          .space = text("space"),
+                          .moves_too_much = moves_too_much(number(moved), number("ideal_over_all")),
+                          .relief = join_relief_named(text("new_nodes_get"))};
 }
 
 }  // namespace shardsim

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/cluster/join_relief.h"
 #include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/design_checks.h"
@@ -21,6 +22,8 @@ namespace shardsim {
 
 inline constexpr const char* kChallengeHolds = "/metrics/challenge/holds";  ///< 1 or 0
 inline constexpr const char* kChallengeErrorsBefore = "/metrics/challenge/error_before_fraction";
+inline constexpr const char* kRateLimitedShare = "/metrics/challenge/rate_limited_fraction";
+inline constexpr const char* kOtherErrorShare = "/metrics/challenge/other_error_fraction";
 inline constexpr const char* kChallengePeak = "/metrics/challenge/peak_utilization";
 inline constexpr const char* kScatterUtilization = "/metrics/challenge/scatter_utilization";
 inline constexpr const char* kFullestNodeBytes = "/metrics/challenge/fullest_node_bytes";
@@ -50,6 +53,7 @@ struct ChallengeMetrics {
   std::vector<BatchWork> batches{};
   double fullest_node_bytes{kUnknown};
   double scatter_utilization{};
+  JoinRelief relief{};  ///< the least of any join
 };
 
 struct ChallengeVerdict {
@@ -81,6 +85,7 @@ struct ChallengeOutcome {
   std::string space{};  ///< LimitKind::space; empty if it is unlimited
 
   bool moves_too_much{};
+  JoinRelief relief{};
 
   /// Whether it fails by refused calls or the data that it moves or loses, and overload is not the
   /// cause.

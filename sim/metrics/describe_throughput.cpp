@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/limit_usage.h"
 #include "sim/metrics/load.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/node_loads.h"
@@ -211,12 +212,9 @@ void describe_limits(const MetricsInput& input, MetricSink& sink) {
 
 double key_rate_utilization(const MetricsInput& input) {
   const double limited_s = input.system.rate_limited_s;
-  double utilization =
-      limited_s > 0 ? limited_s / seconds(input.recorder->measurement_duration()) : kUnknown;
-  for (const LimitUse& use : input.limits) {
-    if (use.kind().is_rate) utilization = std::fmax(utilization, use.value / use.limit);
-  }
-  return utilization;
+  return std::fmax(
+      limited_s > 0 ? limited_s / seconds(input.recorder->measurement_duration()) : kUnknown,
+      key_quota_utilization(input.limits));
 }
 
 }  // namespace shardsim

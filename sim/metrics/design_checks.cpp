@@ -63,23 +63,50 @@ double error_rate_without_own_bounds(const Observations& seen) {
   return has_own_bounds ? ratio(rest.errors, rest.requests) : seen.error_rate;
 }
 
+/// Sets the rejections of a deliberate rate limit apart from the other errors.
+FailedCheck describe_error_rate(const Observations& seen, double rate) {
+  if (!(seen.rate_limited > 0)) {
+    return {.brief = two_digit_percent(rate) + " errors",
+            .reason = two_digit_percent(rate) + " of the requests fail"};
+  }
+  const double others = seen.error_rate - seen.rate_limited;
+  const bool has_bound = std::ranges::any_of(seen.bounds, bounds_all_errors);
+  return {.brief = others > seen.allowed_error_rate()
+                       ? two_digit_percent(rate) + " errors"
+                       : two_digit_percent(seen.rate_limited) + " limited",
+          .reason = fmt::format("key_rate_limit rejects {} of the requests ({} fail otherwise){}",
+                                two_digit_percent(seen.rate_limited), two_digit_percent(others),
+                                has_bound ? "" : ", which needs a bound on errors in `slo`")};
+}
+
+std::string operation_errors_text(const OperationErrors& one) {
+  std::string text = one.requests == 1 ? fmt::format("the only {} request fails", one.operation)
+                                       : fmt::format("{:.0f} of the {:.0f} {} requests fail",
+                                                     one.errors, one.requests, one.operation);
+  if (one.rate_limited > 0)
+    text += fmt::format(" (key_rate_limit rejects {:.0f})", one.rate_limited);
+  if (one.is_batch && one.timeouts == one.errors) text += " by timing out (clients.batch_timeout)";
+  return text;
+}
+
 /// An operation may exceed its allowed errors by one, and by four standard deviations. At exactly
-/// the allowed rate, it then fails in at most 0.2% of the runs.
+/// the allowed rate, it then fails in at most 0.2% of the runs. Batch work must succeed once.
+/// A bound on all errors covers the deliberate rejections, whichever operations they hit.
 FailedChecks check_errors(const Observations& seen) {
   const double allowed = seen.allowed_error_rate();
-  if (const double rate = error_rate_without_own_bounds(seen); rate > allowed) {
-    return {{.brief = two_digit_percent(rate) + " errors",
-             .reason = two_digit_percent(rate) + " of the requests fail"}};
-  }
+  if (const double rate = error_rate_without_own_bounds(seen); rate > allowed)
+    return {describe_error_rate(seen, rate)};
+  const bool has_bound = std::ranges::any_of(seen.bounds, bounds_all_errors);
   FailedChecks failed;
   for (const OperationErrors& one : seen.operations) {
     const double expected = allowed * one.requests;
-    if (!(one.errors > 1 + expected + 4 * std::sqrt(expected)) ||
+    const double errors = one.errors - (has_bound ? one.rate_limited : 0);
+    const bool never_succeeds = one.is_batch && one.errors > 0 && one.errors == one.requests;
+    if (!(never_succeeds || errors > 1 + expected + 4 * std::sqrt(expected)) ||
         seen.has_own_error_bound(one.operation))
       continue;
     failed.push_back({.brief = one.operation + " fails",
-                      .reason = fmt::format("{:.0f} of the {:.0f} {} requests fail", one.errors,
-                                            one.requests, one.operation),
+                      .reason = operation_errors_text(one),
                       .operation = one.operation});
   }
   return failed;
@@ -99,14 +126,12 @@ FailedChecks check_migration_progress(const Observations& seen) {
 }
 
 FailedChecks check_data_moved(const Observations& seen) {
-  const bool is_too_much = seen.moved > seen.ideal_moved * kMaxMovedFactor;
-  const bool is_too_little = seen.moved < seen.ideal_moved / kMaxMovedFactor;
-  if (!is_too_much && !is_too_little) return {};
+  if (!moves_too_much(std::fmin(seen.moved, seen.moved_without_large_keys), seen.ideal_moved))
+    return {};
   return {
       {.brief = "moves " + two_digit_percent(seen.moved),
-       .reason = fmt::format("{} of the data moves, {} the ideal {}", two_digit_percent(seen.moved),
-                             is_too_much ? "more than twice" : "less than half",
-                             two_digit_percent(seen.ideal_moved))}};
+       .reason = fmt::format("{} of the data moves, more than twice the ideal {}",
+                             two_digit_percent(seen.moved), two_digit_percent(seen.ideal_moved))}};
 }
 
 FailedCheck describe_missed_bound(const MeasuredBound& bound) {

@@ -25,8 +25,11 @@ namespace shardsim {
 inline constexpr double kUsualFailures = 0.001;
 /// With this multiple of the allowed errors, no remaining part of a window can save a cell.
 inline constexpr double kHopelessErrorFactor = 10;
-/// A join or leave may move this many times more, or less, than the ideal share of the data.
+/// A join or leave may move this many times the ideal share of the data.
 inline constexpr double kMaxMovedFactor = 2;
+constexpr bool moves_too_much(double moved_share, double ideal_share) {
+  return moved_share > kMaxMovedFactor * ideal_share;
+}
 
 /// A bound of an SLO and the value that it applies to, in the unit of its metric.
 struct MeasuredBound {
@@ -49,6 +52,10 @@ struct OperationErrors {
   std::string operation{};
   double requests{};
   double errors{};
+  bool is_batch{};  ///< so rare that a single request counts
+  // Parts of `errors`, where they are known.
+  double timeouts{};
+  double rate_limited{};
 };
 
 /// The operations that had requests in a run.
@@ -78,6 +85,8 @@ struct Observations {
   double keys_lost{};  ///< a share
   std::vector<LostData> losses{};
   double error_rate{};
+  /// The part of `error_rate` that `key_rate_limit` has rejected; unknown without that limit.
+  double rate_limited{kUnknown};
   std::vector<OperationErrors> operations{};
   /// A bound on errors replaces it.
   double max_error_rate{kUsualFailures};
@@ -87,6 +96,7 @@ struct Observations {
   /// Shares of the stored data; unknown without a join or leave.
   double moved{kUnknown};
   double ideal_moved{kUnknown};
+  double moved_without_large_keys{kUnknown};  ///< see RebalanceOperation
   std::vector<MeasuredBound> bounds{};
   bool has_requests{true};
   std::vector<LimitUse> limits{};

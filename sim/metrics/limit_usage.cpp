@@ -45,4 +45,12 @@ std::string broken_limit_text(const LimitUse& use) {
       kind.is_rate ? readable_count(use.limit) + " ops/s" : size_limit_text(use.limit));
 }
 
+double key_quota_utilization(const std::vector<LimitUse>& limits) {
+  double utilization = NAN;
+  for (const LimitUse& use : limits) {
+    if (use.kind().is_rate) utilization = std::fmax(utilization, use.value / use.limit);
+  }
+  return utilization;
+}
+
 }  // namespace shardsim

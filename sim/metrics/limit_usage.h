@@ -23,4 +23,7 @@ std::vector<LimitUse> measured_limit_usage(
 /// "largest partition 8.94 GiB > 10x the recommended 100 MB"
 std::string broken_limit_text(const LimitUse& use);
 
+/// The highest share of a product's limit on the reads or writes of one key; NaN without one.
+double key_quota_utilization(const std::vector<LimitUse>& limits);
+
 }  // namespace shardsim

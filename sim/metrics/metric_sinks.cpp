@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/config/json_value.h"
+#include "sim/config/text.h"
 #include "sim/engine/check.h"
 #include "sim/metrics/metric_unit.h"
 
@@ -96,6 +97,20 @@ void JsonSink::number(std::string_view metric_name, double value, std::string_vi
                       Range<double> /*range*/) {
   begin_json_member(metric_name);
   text_ += format_json_number(value);
+}
+
+void JsonSink::replace_number(std::string_view metric, double value) {
+  std::size_t at = 0;
+  std::string indent = "\n";
+  for (const std::string& segment :
+       split_at_each(metric.substr(std::string_view{"/metrics/"}.size()), '/')) {
+    indent += "  ";
+    const std::string key = indent + json_string_text(unescape_pointer_segment(segment)) + ": ";
+    at = text_.find(key, at);
+    SHARDSIM_CHECK(at != std::string::npos, "only a written metric is replaced");
+    at += key.size();
+  }
+  text_.replace(at, text_.find_first_of(",\n", at) - at, format_json_number(value));
 }
 
 void JsonSink::text(std::string_view metric_name, std::string_view value,

@@ -19,6 +19,8 @@ class JsonSink final : public MetricSink {
     close();
     return std::move(text_);
   }
+  /// Changes a number that has been written. `metric` is its JSON pointer, from "/metrics" on.
+  void replace_number(std::string_view metric, double value);
 
   void integer(std::string_view metric_name, std::uint64_t value,
                std::string_view /*description*/) override;

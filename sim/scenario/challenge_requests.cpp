@@ -15,21 +15,33 @@ ChallengeRequests::ChallengeRequests(RequestLog& next, std::span<const Operation
       window_start_(window_start),
       window_end_(window_end),
       by_operation_(operations.size()) {
-  for (std::size_t i = 0; i < operations.size(); ++i) {
-    if (operations[i].is_batch) by_operation_[i].latency.emplace();
-  }
+  for (std::size_t i = 0; i < operations.size(); ++i)
+    by_operation_[i].is_batch = operations[i].is_batch;
+}
+
+ChallengeRequests::Count& ChallengeRequests::Count::operator+=(const Count& other) {
+  started += other.started;
+  open += other.open;
+  failed += other.failed;
+  throttled += other.throttled;
+  timeouts += other.timeouts;
+  return *this;
+}
+
+ChallengeRequests::Count ChallengeRequests::OfOperation::in_first(std::size_t part_count) const {
+  Count sum;
+  for (std::size_t i = 0; i < part_count; ++i) sum += parts[i];
+  return sum;
 }
 
 void ChallengeRequests::offered(const Request& request) {
   Count& count = count_for(request.intended_start);
   OfOperation& own = by_operation_[request.operation.index()];
   ++count.started;
-  ++(own.is_batch() ? open_batches_ : count.open);
-  if (own.is_batch() && is_early(request.intended_start)) ++open_early_batches_;
-  if (is_in_window(request.intended_start)) {
-    ++own.started;
-    ++own.open;
-  }
+  ++(own.is_batch ? open_batches_ : count.open);
+  if (own.is_batch && is_early(request.intended_start)) ++open_early_batches_;
+  if (is_in_window(request.intended_start))
+    own.parts[part_at(request.intended_start)] += {.started = 1, .open = 1};
   if (&count != &after_) next_.offered(request);
 }
 
@@ -37,13 +49,15 @@ void ChallengeRequests::finished(const Attempt& last_attempt, const Reply& reply
   const Time start = last_attempt.request.intended_start;
   Count& count = count_for(start);
   OfOperation& own = by_operation_[last_attempt.request.operation.index()];
-  --(own.is_batch() ? open_batches_ : count.open);
-  if (own.is_batch() && is_early(start)) --open_early_batches_;
-  if (!reply.is_success()) ++count.failed;
+  --(own.is_batch ? open_batches_ : count.open);
+  if (own.is_batch && is_early(start)) --open_early_batches_;
+  const Count outcome{.failed = reply.is_success() ? 0U : 1U,
+                      .throttled = reply.failure == Failure::throttled ? 1U : 0U,
+                      .timeouts = reply.failure == Failure::timeout ? 1U : 0U};
+  count += outcome;
   if (is_in_window(start)) {
-    --own.open;
-    if (!reply.is_success()) ++own.failed;
-    if (reply.is_success() && own.latency) own.latency->add(end - start);
+    --(own.parts[part_at(start)] += outcome).open;
+    if (reply.is_success()) own.latency.add(end - start);
   }
   if (&count != &after_) next_.finished(last_attempt, reply, end);
 }
@@ -60,11 +74,7 @@ ChallengeRequests::Count& ChallengeRequests::count_for(Time request_start) {
 
 ChallengeRequests::Count ChallengeRequests::sum_of_first(std::size_t part_count) const {
   Count sum;
-  for (std::size_t i = 0; i < part_count; ++i) {
-    sum.started += parts_[i].started;
-    sum.open += parts_[i].open;
-    sum.failed += parts_[i].failed;
-  }
+  for (std::size_t i = 0; i < part_count; ++i) sum += parts_[i];
   return sum;
 }
 

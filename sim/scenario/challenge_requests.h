@@ -3,7 +3,6 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <vector>
 
@@ -21,11 +20,21 @@ class ChallengeRequests final : public RequestLog {
     std::uint64_t started{};
     std::uint64_t open{};
     std::uint64_t failed{};
+    // Parts of `failed`.
+    std::uint64_t throttled{};
+    std::uint64_t timeouts{};
+
+    Count& operator+=(const Count& other);
   };
+  static constexpr std::size_t kParts = 32;
   /// An operation's requests in the window.
-  struct OfOperation : Count {
-    std::optional<Histogram> latency{};  ///< of those that have succeeded; only for batch work
-    bool is_batch() const { return latency.has_value(); }
+  struct OfOperation {
+    bool is_batch{};
+    std::array<Count, kParts> parts{};
+    Histogram latency{};  ///< of those that have succeeded
+
+    Count in_first(std::size_t part_count) const;
+    Count in_window() const { return in_first(kParts); }
   };
   ChallengeRequests(RequestLog& next, std::span<const Operation> operations, Time start,
                     Time window_start, Time window_end);
@@ -42,15 +51,14 @@ class ChallengeRequests final : public RequestLog {
   const Count& before_window() const { return before_; }
   Count in_window() const { return sum_of_first(kParts); }
   std::uint64_t started_since_window_start() const { return in_window().started + after_.started; }
-  /// The first parts of the window, whose requests have all ended. Unlike the requests that have
-  /// ended so far, these are not biased against timeouts.
-  Count settled(Time now) const { return sum_of_first(settled_parts(now)); }
+  /// The number of the window's first parts whose requests have all ended. Unlike the requests that
+  /// have ended so far, these are not biased against timeouts.
+  std::size_t settled_parts(Time now) const;
   /// Whether a quarter to half of the window is settled, and has failed ten times as many requests
   /// as the whole window may.
   bool is_hopeless(Time now, double allowed_error_rate) const;
 
  private:
-  static constexpr std::size_t kParts = 32;
   std::size_t part_at(Time time) const;
   bool is_in_window(Time time) const { return window_start_ <= time && time < window_end_; }
   bool is_early(Time time) const {
@@ -58,7 +66,6 @@ class ChallengeRequests final : public RequestLog {
   }
   Count& count_for(Time request_start);
   Count sum_of_first(std::size_t part_count) const;
-  std::size_t settled_parts(Time now) const;
 
   RequestLog& next_;
   Time start_;

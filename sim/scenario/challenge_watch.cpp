@@ -14,11 +14,13 @@
 #include "sim/config/json_value.h"
 #include "sim/config/readable.h"
 #include "sim/metrics/headline_metrics.h"
+#include "sim/metrics/limit_usage.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/open_times.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/certain_overload.h"
 #include "sim/scenario/challenge_bounds.h"
+#include "sim/scenario/followed_requests.h"
 #include "sim/scenario/stored_space.h"
 
 namespace shardsim {
@@ -33,6 +35,8 @@ void measure_migrations(const SystemReport& report, Observations& run) {
     if (operation.stopped_by) run.stalled = {operation.cause, operation.stopped_by};
     if (!operation.ideal_fraction) continue;
     run.moved = std::fmax(run.moved, 0) + operation.keys_moved_fraction;
+    run.moved_without_large_keys =
+        std::fmax(run.moved_without_large_keys, 0) + operation.moved_without_large_keys;
     run.ideal_moved = std::fmax(run.ideal_moved, 0) + *operation.ideal_fraction;
   }
 }
@@ -136,6 +140,9 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
     if (count > 0) run_.seen.losses.push_back({label, count});
   }
   measure_migrations(report, run_.seen);
+  for (const RebalanceOperation& operation : report.rebalances)
+    run_.relief = std::max(run_.relief, operation.relief);
+  throttles_only_by_key_rate_ = report.has_key_rate_limit && report.capacity.throttled == 0;
   // A queued join or leave has no plan by which it could be judged.
   const auto planned = std::ranges::count_if(
       report.rebalances,
@@ -143,15 +150,15 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
   if (!run_.seen.stalled && !report.queued_rebalances.empty() &&
       planned < std::ranges::count_if(scenario_.events, &EventConfig::changes_membership))
     run_.seen.stalled = StalledMigration{report.queued_rebalances.front()};
+  run_.seen.read_limits([&](const std::string& metric) {
+    const auto found = numbers_.find(metric);
+    return found != numbers_.end() ? found->second : kUnknown;
+  });
   if (growth_.can_judge()) {
     const PerResource<double> utilizations = growth_.max_utilizations();
     raise_peak_utilization(utilizations);
     later_peaks_[ResourceKind::consumer] = utilizations[ResourceKind::consumer];
   }
-  run_.seen.read_limits([&](const std::string& metric) {
-    const auto found = numbers_.find(metric);
-    return found != numbers_.end() ? found->second : kUnknown;
-  });
   open_batches_ = requests_.open_batches();
   if (requests_.open_early_batches() > 0) next_batch_test_ = now_ + window_;
   decide_growth();
@@ -161,7 +168,9 @@ void ChallengeWatch::raise_peak_utilization(const PerResource<double>& utilizati
   for (const ResourceDescription& r : kResourceKinds) {
     double utilization = utilizations[r.kind];
     if (r.is_quota()) {
-      if (const auto found = numbers_.find(r.utilization); found != numbers_.end())
+      if (r.kind == ResourceKind::key_rate)
+        utilization = key_quota_utilization(run_.seen.limits);
+      else if (const auto found = numbers_.find(r.utilization); found != numbers_.end())
         utilization = found->second;
       // Burst capacity hides a saturated quota from the errors of a short run.
       if (utilization > 1) run_.seen.overload = Saturation{.resource = r.kind};
@@ -190,8 +199,9 @@ void ChallengeWatch::watch_long_batches() {
 }
 
 bool ChallengeWatch::has_open_batches() const {
-  return std::ranges::any_of(requests_.by_operation(),
-                             [](const auto& own) { return own.is_batch() && own.open > 0; });
+  return std::ranges::any_of(requests_.by_operation(), [](const auto& own) {
+    return own.is_batch && own.in_window().open > 0;
+  });
 }
 
 void ChallengeWatch::decide_growth() {
@@ -215,15 +225,14 @@ void ChallengeWatch::decide_growth() {
 }
 
 bool ChallengeWatch::awaits_requests() const {
-  // Even a cell that has failed waits for an error rate that could name it.
   const ChallengeRequests::Count count = requests_.in_window();
-  const std::uint64_t open = count.open + requests_.before_window().open;
-  if (open > 0 && ratio(count.failed + open, count.started) > run_.seen.allowed_error_rate())
+  if (count.open > 0) return true;
+  // Even a cell that has failed waits for the errors while it adapts.
+  if (const std::uint64_t open = requests_.before_window().open;
+      open > 0 && ratio(count.failed + open, count.started) > run_.seen.allowed_error_rate())
     return true;
-  ChallengeMetrics run = measured();
-  if (!judge_challenge(run).holds()) return false;
-  count_errors(run, true);
-  return has_open_batches() || next_batch_test_ != Duration::max() || !judge_challenge(run).holds();
+  return (has_open_batches() || next_batch_test_ != Duration::max()) &&
+         judge_challenge(measured()).holds();
 }
 
 bool ChallengeWatch::needs_extra_time() const {
@@ -231,45 +240,38 @@ bool ChallengeWatch::needs_extra_time() const {
   return !is_growth_decided_ || (awaits_requests() && now_ < end_of_load_ + kMaxWaitForRequests);
 }
 
-void ChallengeWatch::count_errors(ChallengeMetrics& run, bool do_open_requests_fail) const {
-  run.requests = run.errors = 0;
-  run.seen.operations.clear();
+void ChallengeWatch::count_errors(ChallengeMetrics& run) const {
+  const bool do_open_requests_fail =
+      is_overload_certain() || now_ >= end_of_load_ + kMaxWaitForRequests;
+  const std::size_t parts = is_hopeless() && !is_overload_certain()
+                                ? requests_.settled_parts(kStart + now_)
+                                : ChallengeRequests::kParts;
+  std::uint64_t throttled = 0;
   for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
     const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
-    const std::uint64_t errors = own.failed + (do_open_requests_fail ? own.open : 0);
-    run.requests += own.started;
+    const ChallengeRequests::Count count = own.in_first(parts);
+    const std::uint64_t errors = count.failed + (do_open_requests_fail ? count.open : 0);
+    run.requests += count.started;
     run.errors += errors;
-    run.seen.operations.push_back({std::string{scenario_.operations()[i].name},
-                                   static_cast<double>(own.started), static_cast<double>(errors)});
-  }
-  if (is_hopeless() && !is_overload_certain()) {
-    const ChallengeRequests::Count settled = requests_.settled(kStart + now_);
-    run.requests = settled.started;
-    run.errors = settled.failed;
+    throttled += count.throttled;
+    run.seen.operations.push_back(
+        {.operation = std::string{scenario_.operations()[i].name},
+         .requests = static_cast<double>(count.started),
+         .errors = static_cast<double>(errors),
+         .is_batch = own.is_batch,
+         .timeouts = static_cast<double>(count.timeouts),
+         .rate_limited = throttles_only_by_key_rate_ ? static_cast<double>(count.throttled) : 0});
   }
   run.seen.error_rate = ratio(run.errors, run.requests);
+  if (throttles_only_by_key_rate_) run.seen.rate_limited = ratio(throttled, run.requests);
   run.seen.has_requests = run.requests > 0;
 }
 
-/// The window's metrics take a request that outlasts it for one that never ends.
-void ChallengeWatch::replace_censored_metrics(Numbers& numbers) const {
-  for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
-    const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
-    const std::string path = fmt::format("/metrics/ops/{}/latency_us/",
-                                         escape_pointer_segment(scenario_.operations()[i].name));
-    numbers[path + "never_fraction"] = ratio(own.failed, own.started);
-    if (!own.latency) continue;
-    const KaplanMeier ended{*own.latency, {}, own.failed};
-    for (const auto& [name, quantile] : {std::pair{"p50", 0.5},
-                                         {"p90", 0.9},
-                                         {"p95", 0.95},
-                                         {"p99", 0.99},
-                                         {"p999", 0.999},
-                                         {"p9999", 0.9999},
-                                         {"max", 1.0}})
-      numbers[path + name] = microseconds(std::optional{ended.percentile(quantile).value_or(0ns)});
-    numbers[path + "mean"] = own.failed > 0 ? kInfinite : std::fmax(1e-3 * ended.mean_ns(), 0);
-  }
+Numbers ChallengeWatch::corrected_metrics() const {
+  ChallengeMetrics run = run_;
+  count_errors(run);
+  return corrections_from_followed_requests(numbers_, requests_, run.seen,
+                                            !is_hopeless() && requests_.in_window().open == 0);
 }
 
 ChallengeMetrics ChallengeWatch::measured() const {
@@ -277,7 +279,7 @@ ChallengeMetrics ChallengeWatch::measured() const {
   run.extra_time = now_ - run.window_end;
   run.requests_before = requests_.before_window().started;
   run.errors_before = requests_.before_window().failed;
-  count_errors(run, is_overload_certain() || now_ >= end_of_load_ + kMaxWaitForRequests);
+  count_errors(run);
   if (is_overload_certain()) {
     // Too few requests have ended for an error rate or a latency.
     run.seen = {.keys_lost = run_.seen.keys_lost,
@@ -285,22 +287,24 @@ ChallengeMetrics ChallengeWatch::measured() const {
                 .overload = certain_overload_,
                 .moved = run_.seen.moved,
                 .ideal_moved = run_.seen.ideal_moved,
+                .moved_without_large_keys = run_.seen.moved_without_large_keys,
                 .limits = run_.seen.limits};
     if (run.peak_resource.empty()) run.peak_utilization = kUnknown;
   }
   for (std::size_t i = 0; i < scenario_.operations().size(); ++i) {
     const ChallengeRequests::OfOperation& own = requests_.by_operation()[i];
-    if (!own.latency || own.started == 0) continue;
-    run.batches.push_back({std::string{scenario_.operations()[i].name}, own.started,
-                           own.latency->count(),
-                           microseconds(KaplanMeier{*own.latency, {}}.max_duration())});
+    const std::uint64_t started = own.in_window().started;
+    if (!own.is_batch || started == 0) continue;
+    run.batches.push_back({std::string{scenario_.operations()[i].name}, started,
+                           own.latency.count(),
+                           microseconds(KaplanMeier{own.latency, {}}.max_duration())});
   }
   if (run.seen.bounds.empty()) return run;
   JsonSink own;
   describe_challenge(run, own);
-  Numbers numbers = numbers_;
+  Numbers numbers = corrected_metrics();
+  numbers.insert(numbers_.begin(), numbers_.end());
   numbers.merge(parse_numeric_metrics(own.take()));
-  replace_censored_metrics(numbers);
   measure_challenge_bounds(run.seen.bounds, numbers);
   return run;
 }

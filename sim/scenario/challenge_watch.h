@@ -18,9 +18,10 @@ struct SystemReport;
 /// Measures what judge_challenge() needs of a run, and decides how long the run goes on.
 ///
 /// Nearly everything is measured when the window closes. The run then continues under the same load
-/// while open requests of the window could change the verdict, and by whole windows while growth is
-/// undecided, up to max_growth_watch_time(). Batch requests that outlast half a window reach their
-/// full load only later, so the peak utilization covers the further windows until they have ended.
+/// until the window's requests have ended, batch work only if the design still holds, and by whole
+/// windows while growth is undecided, up to max_growth_watch_time(). Batch requests that outlast
+/// half a window reach their full load only later, so the peak utilization covers the further
+/// windows until they have ended.
 class ChallengeWatch {
  public:
   /// `log` gets the requests that start before the window's end.
@@ -47,6 +48,8 @@ class ChallengeWatch {
   void close_window(const System& system, const SystemReport& report, std::string_view metrics);
   bool needs_extra_time() const;
   ChallengeMetrics measured() const;
+  /// See corrections_from_followed_requests().
+  Numbers corrected_metrics() const;
   /// The utilizations that begin after the window's start: those of long batch requests, and of
   /// consumers that repartitioning has replaced.
   const PerResource<double>& later_peaks() const { return later_peaks_; }
@@ -57,9 +60,8 @@ class ChallengeWatch {
   void watch_for_certain_overload(const Cluster& cluster);
   void watch_long_batches();
   bool has_open_batches() const;
-  /// With `do_open_requests_fail`, the result if all open requests fail.
-  void count_errors(ChallengeMetrics& run, bool do_open_requests_fail) const;
-  void replace_censored_metrics(Numbers& numbers) const;
+  /// All error rates cover the same requests: those of the window, or of its settled parts.
+  void count_errors(ChallengeMetrics& run) const;
   void decide_growth();
   bool awaits_requests() const;
 
@@ -75,6 +77,7 @@ class ChallengeWatch {
   Duration now_{};
   Duration next_growth_test_{Duration::max()};
   bool is_growth_decided_{};
+  bool throttles_only_by_key_rate_{};  ///< so every throttled request is a deliberate rejection
   Duration next_batch_test_{Duration::max()};
   std::uint64_t open_batches_{};  ///< at the last test
   double hopeless_error_rate_{};

@@ -48,9 +48,8 @@ ServingLoads loads_of_serving_nodes(const Cluster& cluster, const DemandWindow& 
 
 }  // namespace
 
-bool is_throttled(const SystemReport& report, double window_s) {
-  return ratio(report.capacity.throttled, report.capacity.admitted) > kUsualFailures ||
-         report.rate_limited_s > window_s;
+bool is_throttled(const SystemReport& report) {
+  return ratio(report.capacity.throttled, report.capacity.admitted) > kUsualFailures;
 }
 
 void DemandMeter::begin() {

@@ -28,7 +28,7 @@ struct DemandWindow {
 };
 
 /// True if a quota rejected requests in the window. Their work is then missing from the demand.
-bool is_throttled(const SystemReport& report, double window_s);
+bool is_throttled(const SystemReport& report);
 
 /// Turns the work of a cluster in a window into shares of the capacity of the machines in `real`.
 /// The cluster is either the real one or one with ample capacity.

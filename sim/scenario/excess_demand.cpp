@@ -190,11 +190,7 @@ class AmpleRun {
     DemandOnResource& core = demand.resources[ResourceKind::core];
     for (double* share : {&core.max, &core.mean, &core.without_streaming})
       *share /= 1 - paused_share();
-    if (report.rate_limited_s > 0) {
-      const double used = report.rate_limited_s / window.length_s;
-      demand.resources[ResourceKind::key_rate] = {used, used, used};
-    }
-    if (is_throttled(report, window.length_s)) demand.bound = DemandBound::lower;
+    if (is_throttled(report)) demand.bound = DemandBound::lower;
     return demand;
   }
 

@@ -208,6 +208,8 @@ class ScenarioRun {
   void finish_challenge(const SystemReport& report, JsonSink& metrics) {
     challenge_->close_window(*system_, report, JsonSink{metrics}.take());
     while (challenge_->needs_extra_time()) simulate_until_next_look(kNever);
+    for (const auto& [pointer, value] : challenge_->corrected_metrics())
+      metrics.replace_number(pointer, value);
     describe_challenge(challenge_->measured(), metrics);
   }
 
@@ -505,7 +507,9 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
       .operations = scenario.operations(),
       .zones = scenario.cluster.topology.regions * scenario.cluster.topology.zones,
       .hash_of_name = system.key_hash ? system.key_hash->of_name : system.placement->hash_of_name,
-      .columns = scenario.system_part<WorkloadMapping>().column_names()};
+      .columns = scenario.system_part<WorkloadMapping>().column_names(),
+      .challenge_start = scenario.challenge.at,
+      .window_start = scenario.challenge.on ? std::optional{scenario.warmup} : std::nullopt};
   return scenario.system_part<WorkloadMapping>().map_workload(scenario.workload().build(input),
                                                               input);
 }

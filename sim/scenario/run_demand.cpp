@@ -9,6 +9,7 @@
 
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/design_checks.h"
+#include "sim/metrics/limit_usage.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/utilization_levels.h"
@@ -92,10 +93,10 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   ServedDemand served{.demand = meter.measure(window), .is_open_loop = input.has_rate};
   Demand& demand = served.demand;
   cap_at_capacity(demand);
-  if (const double used = key_rate_utilization(input); std::isfinite(used))
+  if (const double used = key_quota_utilization(input.limits); std::isfinite(used))
     demand.resources[ResourceKind::key_rate] = {used, used, used};
   add_space_demand(scenario.cluster, input.system, demand);
-  served.is_throttled = is_throttled(input.system, window.length_s);
+  served.is_throttled = is_throttled(input.system);
   served.is_overloaded = has_overloaded_machine(input, demand);
   served.coalesces = std::ranges::any_of(
       input.system.mitigations, [](const MitigationCounters& m) { return m.coalesced > 0; });

@@ -69,9 +69,10 @@ bool may_cause_missed_writes(const EventConfig& event_config) {
 Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>& all) {
   if (event.lasting) return event.at + *event.lasting;
   Duration end = event.at;
-  // The leader is not known in advance, so any restore may be the one that ends its crash.
+  // The leader and the fullest node are not known in advance, so any restore may end their crash.
   for (const EventConfig& e : all) {
-    if (event.crash_leader && !e.restore.empty()) end = std::max(end, e.at);
+    if ((event.crash_leader || event.crash_fullest) && !e.restore.empty())
+      end = std::max(end, e.at);
   }
   for (const std::vector<std::uint32_t>* affected :
        {&event.crash, &event.pause, &event.slow, &event.cut_off}) {

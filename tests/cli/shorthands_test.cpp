@@ -128,7 +128,9 @@ TEST_F(Shorthands, DataSizeSetsTheKeyCountFromValueSizeAndReplicationFactor) {
   const std::string sized = R"("data_size": "12MiB", "workload": {"value_size": "1KiB"})";
   EXPECT_EQ(keys(sized), "4096");
   EXPECT_EQ(keys(sized + R"(, "sweep": {"grid": {"/store/replication/replicas": [2, 4]}})"),
-            "6144 3072");
+            "4096 4096");
+  EXPECT_EQ(keys(sized, {"store.replication.replicas=2"}), "6144");
+  EXPECT_EQ(keys(sized, {"workload.data_size_replicas=4"}), "3072");
   EXPECT_EQ(keys(sized, {R"(workload.value_size={"exponential": "2KiB"})"}), "2048");
   EXPECT_EQ(keys(sized, {"workload.keys.count=7"}), "7");
   EXPECT_EQ(

@@ -107,10 +107,10 @@ class PlainRun(CommandTest):
         self.assert_within(demand["peak"], 3, 0.1)
         self.assertLessEqual(demand["cpu"]["streaming"], 1)
 
-    def test_retries_do_not_count_against_a_rate_limit(self):
+    def test_deliberate_rate_limit_is_no_demand(self):
         demand = self.demand(cores=16, retries=2, **{"store.limits.key_rate_limit": "500/s"})
-        self.assert_within(demand["resources"]["key_rate"]["max"], 2000 / 500, 0.1)
-        self.assertEqual(demand["is_lower_bound"], 1)
+        self.assertNotIn("key_rate", demand["resources"])
+        self.assertEqual((demand["resource"], demand["is_lower_bound"]), ("cpu", 0))
 
     def test_load_aware_replicas_on_unequal_nodes_give_an_upper_bound(self):
         aware = {"replicas": 3, "store.replication.replica_choice": "least_outstanding", "rate": "30k"}

@@ -126,8 +126,8 @@ def faults_of_cluster(metrics):
             yield f"{path} grows"
     for move in moves:
         least = move["least_fraction"]
-        if re.search("joined|leaving", move["cause"]) and not least / 2 <= move["keys_moved_fraction"] <= 2 * least:
-            yield "moves too much or too little"
+        if re.search("joined|leaving", move["cause"]) and move["keys_moved_fraction"] > 2 * least > 0:
+            yield "moves too much"
     for name, use in metrics.get("limits", {}).items():
         if use["value"] > use["limit"] * (10 if name.startswith("recommended") else 1):
             yield f"breaks {name}"

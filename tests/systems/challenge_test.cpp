@@ -54,14 +54,14 @@ TEST(ChallengeVerdict, LimitsAreInclusiveAndTheWorstFailureNamesTheCell) {
   ChallengeMetrics run{.peak_utilization = 0.34,
                        .seen = {.error_rate = 0.001, .moved = 0.2, .ideal_moved = 0.1}};
   EXPECT_EQ(judge_challenge(run).cell, "34%");
-  run.seen.moved = 0.05;
+  run.seen.moved = 0;
   EXPECT_TRUE(judge_challenge(run).holds());
-  run.seen.moved = 0.049;
-  EXPECT_EQ(judge_challenge(run).cell, "moves 4.9%");
+  run.seen.moved = 0.21;
+  EXPECT_EQ(judge_challenge(run).cell, "moves 21%");
   run.seen.error_rate = 0.002;
   EXPECT_EQ(judge_challenge(run).cell, "0.2% errors");
   EXPECT_EQ(judge_challenge(run).reason,
-            "0.2% of the requests fail, and 4.9% of the data moves, less than half the ideal 10%");
+            "0.2% of the requests fail, and 21% of the data moves, more than twice the ideal 10%");
   EXPECT_EQ(judge_challenge({.seen = {.has_requests = false}}).failure, DesignCheck::no_requests);
 }
 

@@ -248,7 +248,7 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Rep
     accesses += storage.look_up_and_count_disk_reads(
         mix64(place, work.rows - first_row),
         size_of_rows(std::min(end, until) - begin, request.size),
-        size_of_rows(begin - first, request.size));
+        size_of_rows(begin - first, request.size), job.reads_recent_data());
   }
   job.set_disk_reads(std::min(accesses, Node::Job::kMaxAccesses));
 }

@@ -53,6 +53,7 @@ void TableMitigations::report(SystemReport& report) const {
   if (hottest_writes_) hottest_writes_->report(report.hottest_key_writes);
   if (HottestKeyUnits limited; hottest_limited_) {
     hottest_limited_->report(limited);
+    report.has_key_rate_limit = true;
     report.rate_limited_s =
         std::max(report.rate_limited_s, limited.units / limits_.key_rate_limit.per_second);
   }

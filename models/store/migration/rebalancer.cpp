@@ -11,11 +11,13 @@
 #include "models/placement/movement.h"
 #include "models/store/migration/balancer.h"
 #include "models/store/migration/chunk_senders.h"
+#include "models/store/migration/large_key_moves.h"
 #include "models/store/migration/node_streams.h"
 #include "models/store/migration/senders.h"
 #include "models/store/records/request_sizes.h"
 #include "sim/cluster/wait_log.h"
 #include "sim/engine/check.h"
+#include "sim/metrics/design_checks.h"
 
 namespace shardsim {
 
@@ -228,6 +230,7 @@ void Rebalancer::finish_operation() {
                             {log.bytes_planned.count, log.bytes_moved.count, std::int64_t{1}}));
     log.keys *= done;
     log.keys_moved_fraction *= done;
+    log.moved_without_large_keys *= done;
     log.least_fraction *= done;
     log.bytes_planned = log.bytes_moved;
     log.cause += ", interrupted";
@@ -259,6 +262,14 @@ void Rebalancer::create_node_pair_flows(RebalanceOperation& log, std::span<const
   log.keys_moved_fraction = m.keys_moved_fraction;
   log.least_fraction = min_moved_fraction(table_.now.membership, next_.membership,
                                           table_.config.replication.replicas);
+  log.moved_without_large_keys = m.keys_moved_fraction;
+  // Grouping the sample is slow, and matters only for a move beyond the bound.
+  if (log.least_fraction > 0 && moves_too_much(m.keys_moved_fraction, log.least_fraction)) {
+    log.moved_without_large_keys = std::min(
+        m.keys_moved_fraction,
+        moved_without_large_keys(*table_.now.placement, table_.now.membership, *next_.placement,
+                                 next_.membership, table_.scheme, keys, log.least_fraction));
+  }
   log.keys = m.keys_moved_fraction * table_.keys.count() * m.copies;
   log.bytes_planned =
       Bytes{static_cast<std::int64_t>(log.keys * static_cast<double>(table_.record_size.count))};

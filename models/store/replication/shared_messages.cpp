@@ -92,7 +92,8 @@ void SharedMessages::add_batch_storage_io(const Message& message, Node::Job& job
   std::uint64_t accesses = 0;
   for (const Slot* p = message.first; p != nullptr; p = p->next_) {
     if (message.cost == &costs_.get) {
-      accesses += storage.look_up_and_count_disk_reads(p->record_, p->size_);
+      accesses +=
+          storage.look_up_and_count_disk_reads(p->record_, p->size_, {}, job.reads_recent_data());
     } else if (message.replicates) {
       storage.write(job, p->record_, p->size_);
     }

@@ -363,6 +363,12 @@ void Migrations::log_part(std::size_t table, const Rebalancer& rebalancer) {
                                bytes_of(tables_[table]) / bytes});
 }
 
+bool Migrations::places_later_data_on_new_nodes() const {
+  return config_.rebalance.is_periodic() || std::ranges::any_of(tables_, [](const Shards* table) {
+           return table->created_ != nullptr || table->time_of_rerouting() != kNever;
+         });
+}
+
 RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const {
   RebalanceOperation total;
   for (const LoggedPart& part : operation.parts) {
@@ -375,6 +381,7 @@ RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const 
     total.finished = own.finished;
     total.most_at_once = own.most_at_once;
     total.keys_moved_fraction += own.keys_moved_fraction * part.byte_share;
+    total.moved_without_large_keys += own.moved_without_large_keys * part.byte_share;
     if (!operation.keeps_data_in_place)
       total.least_fraction += own.least_fraction * part.byte_share;
     if (operation.is_join_or_leave)
@@ -400,6 +407,11 @@ RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const 
           tables_.size() > 1 && !name.empty())
         reason.reason = name + ": " + reason.reason;
     }
+  }
+  if (operation.kind == MoveKind::join) {
+    total.relief = total.keys_moved_fraction > 0      ? JoinRelief::existing_data
+                   : places_later_data_on_new_nodes() ? JoinRelief::later_data
+                                                      : JoinRelief::nothing;
   }
   total.queued = operation.queued;
   total.kind = config_.rebalance.instant ? MoveKind::other : operation.kind;

@@ -122,6 +122,7 @@ class Migrations {
 
   /// Logs the newest entry of `rebalancer` as a part of the newest operation.
   void log_part(std::size_t table, const Rebalancer& rebalancer);
+  bool places_later_data_on_new_nodes() const;
   RebalanceOperation total_of(const LoggedOperation& operation) const;
 
   Cluster& cluster_;

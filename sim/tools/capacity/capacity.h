@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/join_relief.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/assessment/assessment.h"
@@ -55,6 +56,7 @@ struct ChallengeTrial {
   double utilization{};   ///< of the most loaded resource
   std::string failure{};  ///< empty if the design holds
   bool is_screened{};     ///< see RunRecord
+  JoinRelief relief{};
 };
 
 /// The max throughput or minimum cluster size (the limit) of one design. Utilizations are means
@@ -90,6 +92,8 @@ struct SustainedLoad {
   std::vector<ChallengeTrial> challenge_trials{};  ///< in the order in which they ran
   SizedCluster sized{};                            ///< only with CapacityOptions::rate
 
+  /// What joining nodes get in the last trial with a join.
+  JoinRelief relief() const;
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };
 
@@ -196,7 +200,8 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const LoadCurveOptions& options);
 
 /// For each workload, marks the simplest design within `matters` of the lowest price or, unless all
-/// have a price, of the fewest cores. A flagged design is never recommended.
+/// have a price, of the fewest cores. Among those, one that uses joining nodes comes first. A
+/// flagged design is never recommended.
 void recommend_sized_designs(const ConfigFile& config, Capacities& found);
 
 }  // namespace shardsim

@@ -32,6 +32,14 @@ std::vector<RunRecord> runs_at_limit(const SustainedLoad& design, const char* me
 
 }  // namespace
 
+JoinRelief SustainedLoad::relief() const {
+  JoinRelief last{};
+  for (const ChallengeTrial& trial : challenge_trials) {
+    if (trial.relief != JoinRelief::no_join) last = trial.relief;
+  }
+  return last;
+}
+
 std::vector<std::string> settings_searched_by_capacity(const CapacityOptions& options) {
   std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
   if (options.rate) searched.emplace_back("/cluster/nodes");
@@ -92,7 +100,8 @@ void recommend_sized_designs(const ConfigFile& config, Capacities& found) {
   for (const auto& [workload, designs] : by_workload) {
     const double limit = (1 + config.matters) * cost(std::ranges::min(designs, {}, cost));
     const auto rank = [&](const SustainedLoad* d) {
-      return std::tuple{cost(d) > limit, config.notes.complexity_of(d->values), cost(d)};
+      return std::tuple{cost(d) > limit, d->relief() == JoinRelief::nothing,
+                        config.notes.complexity_of(d->values), cost(d)};
     };
     std::ranges::min(designs, {}, rank)->sized.is_recommended = true;
   }

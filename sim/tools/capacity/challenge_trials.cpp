@@ -27,7 +27,7 @@ namespace {
 
 bool may_move_or_lose_data(const Scenario& scenario) {
   return std::ranges::any_of(scenario.events, [](const EventConfig& event) {
-    return event.changes_membership() || !event.crash.empty();
+    return event.changes_membership() || !event.crash.empty() || event.crash_fullest;
   });
 }
 
@@ -177,6 +177,7 @@ const LoadOutcome& ChallengeTrials::record(std::size_t test, const LoadOutcome& 
   trial.failure = outcome.failure;
   trial.utilization = outcome.utilization;
   trial.is_screened = outcome.is_screened;
+  trial.relief = outcome.metrics->challenge()->relief;
   harms_.emplace_back(outcome.metrics->numbers()).keep_only(flag_metrics());
   return outcome;
 }

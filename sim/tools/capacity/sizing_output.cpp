@@ -10,10 +10,14 @@
 #include <tuple>
 
 #include "sim/config/json_text.h"
+#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/scenario/run.h"
 #include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/config/point_challenges.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/ranking/design_names.h"
+#include "sim/tools/scorecard/wording/verdict_limits.h"
 #include "sim/tools/search/cluster_size.h"
 
 namespace shardsim {
@@ -45,6 +49,27 @@ std::string fullest_node_line(const SizedCluster& sized) {
                          ? "; space was not checked (--set disk=4TB does)"
                          : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
                                        std::ceil(100 * sized.space_utilization)));
+}
+
+/// Says so if a challenge makes a key larger than any of the stored data is.
+std::string brief_large_key_line(const ConfigFile& config, const SustainedLoad& design) {
+  for (std::size_t i = 0; i < config.points.size(); ++i) {
+    const Point& point = config.points[i];
+    const JsonValue* flash = value_at(point.config, "/workload/keys/flash/0/share");
+    if (flash == nullptr || point.challenge.empty() ||
+        without_challenge(point.values) != design.values)
+      continue;
+    const WorkloadHistory history = build_scenario_workload(config.scenario(i))->history();
+    const double share = parse_real(*flash).value.value_or(0);
+    if (history.popularity.groups.empty() ||
+        share <= 1.001 * history.popularity.groups.front().share_each)
+      continue;
+    return fmt::format(
+        "Large key: \"{0}\" gives one key {1:g}% of the requests, but no extra data; --set "
+        "largest.share={1:g}% makes it last",
+        point.challenge, 100 * share);
+  }
+  return {};
 }
 
 /// The swept values that its name does not stand for.
@@ -177,7 +202,9 @@ std::string SizingOutput::what_would_help(const SustainedLoad& design) const {
   if (limit == SizeLimit::cpu) ways.emplace_back("more cores per node");
   if (limit == SizeLimit::space)
     ways.emplace_back("more space per node, or a design that splits its largest partition key");
-  if (const ChallengeStrength strength = limiting_strength(design); strength.is_of_workload)
+  // A challenge's load stores nothing.
+  if (const ChallengeStrength strength = limiting_strength(design);
+      strength.is_of_workload && limit != SizeLimit::space)
     ways.push_back("a lower " + strength.name);
   return fmt::format("{}", fmt::join(ways, ", or "));
 }
@@ -190,6 +217,8 @@ std::string SizingOutput::run_command(const SustainedLoad& design) const {
   for (const auto& [setting, value] : values_beside_design_name(design, found_)) {
     if (setting != "/cluster/nodes") command += " --set " + quote_for_shell(setting + "=" + value);
   }
+  if (const auto& resolution = config_.resolution; resolution && resolution->data_size_replicas > 0)
+    command += fmt::format(" --set workload.data_size_replicas={}", resolution->data_size_replicas);
   command += fmt::format(" --set nodes={}", design.sized.nodes);
   return command + (design.sized.has_searched_caches
                         ? fmt::format(" --set store.caches.count={}", design.sized.caches)
@@ -213,11 +242,13 @@ Document SizingOutput::verdict() const {
   }
   if (!strengths.empty()) doc.summary("Strengths: " + join_with_commas(strengths));
   for (const SustainedLoad& design : found_.points) {
-    if (design.sized.is_recommended)
-      doc.blank_line()
-          .summary(recommendation(design))
-          .summary(fullest_node_line(design.sized))
-          .verbatim(run_command(design));
+    if (!design.sized.is_recommended) continue;
+    doc.blank_line().summary(recommendation(design)).summary(fullest_node_line(design.sized));
+    for (const std::string& line :
+         {brief_large_key_line(config_, design), join_relief_line(design.relief())}) {
+      if (!line.empty()) doc.summary(line);
+    }
+    doc.verbatim(run_command(design));
   }
   return doc;
 }

@@ -20,6 +20,7 @@
 #include "sim/tools/config/designs.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/given_settings.h"
+#include "sim/tools/config/implied_settings.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/late_load_changes.h"
 #include "sim/tools/config/listed_defaults.h"
@@ -312,6 +313,10 @@ class ConfigReader {
     StatedSettings given = merged_;
     resolver_.apply_sweep_point(given, values, pins_, alternative);
     if (alternative.empty() && !fit_.admit_design(given.config, values, selects_designs_)) return;
+    if (const std::uint32_t replicas =
+            keep_records_of_data_size(given.config, merged_.config, config_))
+      resolution_->data_size_replicas = replicas;
+    take_assumed_cores_from_classes(given.config);
     Selection selection;
     for (const auto& swept : values) {
       if (unrecorded_.contains(swept.first)) continue;

@@ -60,6 +60,33 @@ std::string peak_line(const VaryingRate& rate) {
       rate.steps.empty() ? "mean" : "first step");
 }
 
+/// Gives the challenge one request of each batch operation of the mix that its window might miss.
+void add_rare_batch_work(NamedChallenge& challenge, const Scenario& scenario, double per_s) {
+  // Five expected requests leave fewer than 1% of the windows without any.
+  constexpr double kMinExpectedRequests = 5;
+  constexpr const char* kExtra = "/workload/extra";
+  const auto is_sent_batch = [&](const Operation& o) {
+    return o.is_batch && scenario.workload().may_have(o.name);
+  };
+  if (!(per_s > 0) || find_swept_value(challenge.changes, kExtra) != nullptr ||
+      std::ranges::none_of(scenario.operations(), is_sent_batch) ||
+      scenario.workload().configured_rate(scenario.duration).per_second == 0 ||
+      !scenario.validation_errors().empty())
+    return;
+  const double requests = per_s * seconds(scenario.challenge.window_at(Rate{per_s}));
+  const std::vector<double> shares = build_scenario_workload(scenario)->operation_shares();
+  JsonValue extra{.kind = JsonValue::Kind::array};
+  for (std::size_t i = 0; i < shares.size(); ++i) {
+    const Operation& operation = scenario.operations()[i];
+    if (!operation.is_batch || shares[i] == 0 || shares[i] * requests >= kMinExpectedRequests)
+      continue;
+    JsonValue& entry = extra.elements.emplace_back(JsonValue::of_object());
+    entry.members = {{"operation", JsonValue::of_string(std::string{operation.name})},
+                     {"rate", JsonValue::of_string("1/h")}};
+  }
+  if (!extra.elements.empty()) replace_setting_value(challenge.changes, kExtra, std::move(extra));
+}
+
 /// Whether --set takes the name alone for this strength.
 bool has_usable_name(const DeclaredStrength& strength, const KnownSettings& known) {
   const std::string pointer = to_json_pointer(full_setting_name(strength.name, ""));
@@ -152,6 +179,8 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
     }
     config_.notes.strengths[with_challenge_name(plain.values, challenge.name)] =
         std::move(strength);
+    if (challenge.name == kNormalChallenge && read.report.errors.empty())
+      add_rare_batch_work(challenge, read.scenario, rate_in_challenge(challenge, normal_rate));
     if (!is_at_peak) continue;
     append_unique(config_.notes.lines, peak_line(*varying));
     if (!varying->is_held_at_peak)

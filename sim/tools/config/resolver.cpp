@@ -113,6 +113,8 @@ JsonValue SettingResolver::expand(StatedSettings& settings) const {
   for (const std::string& lost :
        expand_shorthands(expanded, config_, errors_.list, settings.overridden))
     take_setting_from_config(settings.config, lost);
+  if (value_at(settings.config, kDataSizeSetting) == nullptr)
+    take_setting_from_config(settings.config, kDataSizeReplicasSetting);
   return expanded;
 }
 

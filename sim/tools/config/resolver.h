@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -30,6 +31,8 @@ struct Resolution {
   /// By point, the operations of its mix and its extra requests; none for a trace.
   std::map<Selection, std::vector<std::string>> operations{};
   std::vector<Problem> unit_warnings{};  ///< on values that probably lack their unit
+  /// The replication factor to which `data_size` refers, if some point has another; otherwise 0.
+  std::uint32_t data_size_replicas{};
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in

@@ -39,6 +39,7 @@ std::span<const Shorthand> all_shorthands() {
         {kConsistencySetting,
          {kReadQuorumSetting, kWriteQuorumSetting, kReadLevelSetting, kWriteLevelSetting}},
         {kDataSizeSetting, {kKeyCountTarget, kHistorySizeSetting}},
+        {kDataSizeReplicasSetting, {}},
         {kShardCountSetting, {kNodeCountSetting}},
         {kOperationRatesSetting, {kRateTarget, kMixTarget}},
         {kRateFactorSetting, {}},
@@ -123,6 +124,19 @@ class ReplicaShorthandExpander {
     set_read_replica_policy();
   }
 
+  void read_replicas_of_data_size(const JsonValue& value) {
+    const std::uint64_t replicas = parse_count(value).value.value_or(0);
+    if (replicas < 1 || replicas > kMaxReplicas) {
+      return point_.add_error(kDataSizeReplicasSetting,
+                              compact_json_text(value) + " is not a replication factor",
+                              fmt::format("a whole number from 1 to {}", kMaxReplicas));
+    }
+    if (point_.find(kDataSizeSetting) == nullptr)
+      point_.add_error(kDataSizeReplicasSetting, "there is no ./data_size",
+                       "state it, or remove this");
+    replicas_of_data_size_ = replicas;
+  }
+
   void expand_data_size(const JsonValue& value) {
     const std::string system = point_.resolved("/system").text;
     const std::string retention = "/" + system + "/retention";
@@ -141,7 +155,7 @@ class ReplicaShorthandExpander {
     const Parsed<Sizes> sizes = parse_sizes(point_.resolved("/workload/value_size"));
     if (!sizes.value) return;  // the workload has no value size, which the reader reports
     const double mean = std::clamp(std::round(sizes.value->bytes().mean()), 1.0, 1e15);
-    const double per_key = mean * static_cast<double>(replicas_);
+    const double per_key = mean * static_cast<double>(replicas_of_data_size_);
     const double keys = static_cast<double>(size.value->count) / per_key;
     if (keys < 1) {
       return point_.add_error(kDataSizeSetting,
@@ -221,6 +235,7 @@ class ReplicaShorthandExpander {
 
   ExpandingPoint& point_;
   std::uint64_t replicas_;
+  std::uint64_t replicas_of_data_size_{replicas_};
   std::string read_level_;  ///< the pointer of the level for reads; empty if none is valid
 };
 
@@ -228,6 +243,16 @@ bool is_relative_throttle(std::string_view setting, const JsonValue* value) {
   return value != nullptr &&
          (value->text.ends_with(kPerCoreSuffix) ||
           (setting == kReceiveThrottleSetting && value->text == kSameAsThrottle));
+}
+
+std::uint32_t fewest_cores_of_any_node(const ClusterConfig& cluster) {
+  std::uint32_t fewest = UINT32_MAX;
+  std::uint64_t in_classes = 0;
+  for (const NodeClassConfig& one : cluster.classes) {
+    fewest = std::min(fewest, one.servers.value_or(cluster.node.servers));
+    in_classes += one.count;
+  }
+  return in_classes < cluster.nodes ? std::min(fewest, cluster.node.servers) : fewest;
 }
 
 void expand_relative_throttle(ExpandingPoint& point, std::string_view setting, JsonValue value) {
@@ -242,7 +267,7 @@ void expand_relative_throttle(ExpandingPoint& point, std::string_view setting, J
   value.text.resize(value.text.size() - kPerCoreSuffix.size());
   const Parsed<Bytes> each = parse_bytes_per_second(value);
   if (!each.value) return point.add_error(setting, each.wrong.what, each.wrong.instead);
-  const double cores = point.scenario().cluster.node.servers;
+  const double cores = fewest_cores_of_any_node(point.scenario().cluster);
   point.assign(
       setting, setting,
       JsonValue::of_string(text_of_byte_count(static_cast<double>(each.value->count) * cores)));
@@ -295,6 +320,10 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
        {},
        "",
        /*min_plausible=*/Bytes{100'000'000}},
+      {kDataSizeReplicasSetting, "whole number", "", "",
+       "The replication factor that ./data_size includes. By default that of the config, so a "
+       "design "
+       "or swept value with more replicas stores more."},
       {kShardCountSetting, "whole number", "", "",
        "Number of shards. Sets nodes to this number x the replication factor. Each shard is a "
        "replica set only if /store/replication/replica_sets is \"dedicated\"."},
@@ -426,6 +455,8 @@ std::vector<std::string> expand_shorthands(JsonValue& point, const ConfigFile& c
   ExpandingPoint expanding{point, written, config, errors, overridden};
   ReplicaShorthandExpander expander{expanding};
   if (const auto level = take(kConsistencySetting)) expander.expand_consistency(*level);
+  if (const auto count = take(kDataSizeReplicasSetting))
+    expander.read_replicas_of_data_size(*count);
   if (const auto size = take(kDataSizeSetting)) expander.expand_data_size(*size);
   if (const auto count = take(kShardCountSetting)) expander.expand_shard_count(*count);
   if (const auto count = take(kLabVnodesSetting)) expand_lab_vnodes(expanding, *count);

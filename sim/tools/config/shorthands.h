@@ -21,6 +21,7 @@ namespace shardsim {
 
 inline constexpr const char* kConsistencySetting = "/store/replication/consistency";
 inline constexpr const char* kDataSizeSetting = "/workload/data_size";
+inline constexpr const char* kDataSizeReplicasSetting = "/workload/data_size_replicas";
 inline constexpr const char* kShardCountSetting = "/cluster/shards";
 inline constexpr const char* kNodeServiceSetting = "/cluster/node/service";
 inline constexpr const char* kNodeDiskSetting = "/cluster/node/disk";

@@ -629,7 +629,7 @@ Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& cri
   return ranking;
 }
 
-// What a design's name stands for is part of it.
+// What a design's name stands for is part of it, except a retention: that changes the records.
 std::vector<std::string> scorecard_condition_settings(std::vector<Selection> points,
                                                       const RankingCriteria& criteria) {
   for (Selection& point : points) point = without_challenge(point);
@@ -643,6 +643,11 @@ std::vector<std::string> scorecard_condition_settings(std::vector<Selection> poi
              return selected_value(point, setting) == nullptr;
            });
   });
+  for (const Selection& point : points) {
+    for (const auto& [setting, value] : point) {
+      if (setting.ends_with("/retention")) append_unique(settings, setting);
+    }
+  }
   return settings;
 }
 

@@ -234,6 +234,10 @@ std::string describe_assumed_defaults(const SetupSettings& setup) {
   for (const AssumedSetting& assumed :
        setup.scenario().system_part<StatedAssumptions>().settings_of_stored_size(is_size_stated))
     add_value(assumed.pointer, assumed.wording);
+  if (const auto& resolution = setup.config().resolution;
+      resolution && resolution->data_size_replicas > 0)
+    parts.push_back(fmt::format("data_size at RF {} (other RFs store the same records)",
+                                resolution->data_size_replicas));
   if (traits_of_setup(setup).has_lists_per_key &&
       setup.setting_as_text("/workload/history/follows_skew") == "false")
     parts.emplace_back("skew affects only the load, not the stored data");
@@ -257,6 +261,11 @@ std::string describe_assumed_defaults(const SetupSettings& setup) {
     parts.push_back(caches);
   add("/cluster/node/contention", describe_contention(setup));
   add("/cluster/node/memory", "all data in memory");
+  if (setup.scenario().cluster.node.storage.reads_from_disk()) {
+    for (const AssumedSetting& assumed :
+         setup.scenario().system_part<StatedAssumptions>().settings_of_disk_reads())
+      add_value(assumed.pointer, assumed.wording);
+  }
   if (has_limited_space(setup.scenario().cluster)) {
     parts.emplace_back("no space for compaction or snapshots");
   } else if (setup.scenario().challenge.on) {

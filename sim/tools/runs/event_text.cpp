@@ -35,6 +35,7 @@ std::string event_action_text(const EventConfig& e) {
   if (!e.remove.empty()) return "removal of " + event_nodes_text(e.remove);
   if (e.remove_random) return "removal of " + format_counted_noun(*e.remove_random, "random node");
   if (!e.crash.empty()) return "crash of " + event_nodes_text(e.crash) + disk;
+  if (e.crash_fullest) return fmt::format("crash of the fullest node{}", disk);
   if (e.crash_leader) return fmt::format("crash of a leader{}", disk);
   if (!e.outage.empty()) return "outage of " + event_domains_text(e.outage) + disk;
   if (!e.pause.empty()) return "pause of " + event_nodes_text(e.pause);

@@ -11,6 +11,7 @@
 #include "sim/cluster/featured_metrics.h"
 #include "sim/config/renamed.h"
 #include "sim/config/value_origin.h"
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/products/products.h"
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/comparison_tables.h"
@@ -278,7 +279,11 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
     for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
       const bool lacks_replicas = (cell.loses_data || (cell.errors > 0 && has_one_replica)) &&
                                   cell.needs.has_headroom(cell.wanted_headroom);
-      if (cell.cause.empty() && !cell.has_headroom() && !lacks_replicas) may_lack_capacity = true;
+      const bool is_only_limited = cell.run != nullptr &&
+                                   cell.run->metrics[kRateLimitedShare] > 0 &&
+                                   cell.needs.has_headroom(cell.wanted_headroom);
+      if (cell.cause.empty() && !cell.has_headroom() && !lacks_replicas && !is_only_limited)
+        may_lack_capacity = true;
     }
   }
   if (const std::vector<std::string>& omitted = ranked.config.omitted_challenges; !omitted.empty())

@@ -103,6 +103,7 @@ TEST(TableAccesses, EachSaltIsChargedForAPageOrForAllItsRows) {
                                  "workload.value_size=32KiB",
                                  R"(workload.scan_length={"constant": 8})",
                                  "workload.arrivals.rate=100",
+                                 "workload.keys.distribution=uniform",
                                  orders,
                                  kAmpleCapacity};
     const double plain = run_system("orders", set)["/capacity/read_units_per_s"];

@@ -217,29 +217,26 @@ TEST(Orders, LineItemsAddCpuTimeButNoNetworkMessages) {
 }
 
 // The expected list lengths are counted from the generated requests.
+// Ten customers have 30 of the 600 orders each, and the other 190 about 1.6.
 TEST(Orders, ListRequestsReadNoMoreOrdersThanExist) {
   const Scenario e = config_from_text(R"({ "system": "orders",
       "orders": { "past_orders": 3, "range_orders": 100, "batch_orders": "10M" },
-      "workload": { "keys": { "count": 200 }, "scan_length": { "constant": 20 },
+      "workload": { "keys": { "count": 200 }, "largest": { "count": 10, "share": 0.5 },
+                    "scan_length": { "constant": 20 },
                     "mix": { "place": 0.4, "list": 0.4, "range": 0.1, "batch": 0.1 } } })",
                                       "c.json", {}, built_in())
                          .scenario(0);
   const auto workload = build_scenario_workload(e);
-  std::map<std::uint64_t, std::uint32_t> placed;
-  std::uint32_t all = 0;
   std::uint32_t whole_lists = 0;
   Request r;
   for (int i = 0; i < 10'000; ++i) {
     ASSERT_TRUE(workload->next(r));
     const std::string_view operation = e.system().operations[r.operation.index()].name;
-    if (operation == "place") {
-      ++placed[r.key.hash];
-      ++all;
-    } else if (operation == "list") {
-      ASSERT_EQ(r.rows, std::min(20U, 3 + placed[r.key.hash]));
+    if (operation == "list") {
+      ASSERT_EQ(r.rows, workload->last_rank().value() < 10 ? 20U : 2U);
       whole_lists += r.rows == 20 ? 1 : 0;
-    } else {
-      ASSERT_EQ(r.rows, operation == "range" ? 100U : 600 + all);
+    } else if (operation != "place") {
+      ASSERT_EQ(r.rows, operation == "range" ? 100U : 600U);
     }
   }
   EXPECT_GT(whole_lists, 0U);

@@ -6,6 +6,9 @@ namespace shardsim {
 
 std::string ChallengeStrength::value_text() const {
   if (unit == Unit::share) return fmt::format("{:.4g}%", 100 * value);
+  constexpr double kSecondsPerHour = 3600;
+  if (unit == Unit::per_s && value > 0 && value < 0.01)
+    return fmt::format("{:.10g}/h", kSecondsPerHour * value);
   return fmt::format("{:.10g}{}", value, unit == Unit::per_s ? "/s" : "");
 }
 

@@ -87,12 +87,15 @@ auto scorecard_sort_key(const ScoredDesign& design) {
   if (design.holds && !design.has_headroom()) demand = 1 - design.headroom();
   return std::tuple{design.is_baseline,
                     !design.holds,
+                    design.holds && !design.has_headroom(),
+                    design.holds && design.leaves_new_nodes_idle(),
                     beyond_hardware,
                     unknown,
                     std::ranges::any_of(design.cells, &ScorecardCell::loses_data),
                     demand,
                     load,
-                    errors};
+                    errors,
+                    design.leaves_new_nodes_idle()};
 }
 
 void choose_scored_design(Scorecard& card, const ScorecardCriteria& criteria) {
@@ -153,6 +156,10 @@ bool ScorecardCell::lacks_only_hardware() const {
          !has_errors_on_any_hardware();
 }
 
+JoinRelief ScoredDesign::relief() const {
+  return std::ranges::max(cells, {}, &ScorecardCell::relief).relief;
+}
+
 std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {
   std::vector<std::size_t> candidates = order;
   std::ranges::sort(candidates, {}, [this](std::size_t d) { return designs[d].complexity; });
@@ -189,7 +196,8 @@ ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
                      .is_streaming = outcome->is_streaming,
                      .needs = run.metrics.needs(),
                      .wanted_headroom = headroom,
-                     .is_screened = run.is_screened};
+                     .is_screened = run.is_screened,
+                     .relief = outcome->relief};
   if (!outcome->space.empty() && outcome->space_utilization > cell.utilization) {
     cell.utilization = outcome->space_utilization;
     cell.resource = outcome->space + "_space";

@@ -10,13 +10,15 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/join_relief.h"
 #include "sim/metrics/headroom.h"
 #include "sim/tools/scorecard/decision/challenge_strength.h"
 #include "sim/tools/stats/point_runs.h"
 
 // Every design against every challenge, and the rule that recommends one:
 //
-// 1. The simplest design that holds in every challenge with the wanted headroom.
+// 1. The simplest design that holds in every challenge with the wanted headroom. One whose joining
+//    nodes get nothing ranks behind those that use them.
 // 2. Otherwise, of those that hold, the one with the most headroom. It is *tight*.
 // 3. Otherwise none. The *closest* is the one that the least extra hardware would save. It has the
 //    fewest failures that hardware cannot fix, then the fewest skipped cells, then the lowest
@@ -82,6 +84,7 @@ struct ScorecardCell {
   double wanted_headroom{kWantedHeadroom};
   ChallengeStrength strength{};
   bool is_screened{};  ///< under any seed; see RunRecord
+  JoinRelief relief{};
 
   bool holds() const { return state == State::holds; }
   /// That on its most loaded resource.
@@ -105,6 +108,9 @@ struct ScoredDesign {
   bool is_baseline{};        ///< see RankingCriteria::baseline
   std::size_t complexity{};  ///< its place in the scorecard, the simplest first
 
+  /// The least of any of its cells.
+  JoinRelief relief() const;
+  bool leaves_new_nodes_idle() const { return relief() == JoinRelief::nothing; }
   double headroom() const { return 1 - cells[limiting].demand(); }
   bool has_headroom() const { return cells[limiting].has_headroom(); }
 };

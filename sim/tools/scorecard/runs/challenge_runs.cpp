@@ -54,14 +54,15 @@ class ScorecardRuns {
     return all;
   }
 
-  /// Drops each design at its first cell without headroom. Returns the first that has none; may be
-  /// null.
+  /// Drops each design at its first cell without headroom. Returns the first that has none and
+  /// uses joining nodes, or else the first that has none; may be null.
   const Runs* find_recommended(const std::vector<Runs>& designs) {
     // Normal load and the changes of the workload decide most often, so they run one by one.
     std::vector<std::string> first{std::string{kNormalChallenge}};
     for (const std::size_t run : designs[0]) {
       if (!config_.points[run].has_events) append_unique(first, config_.points[run].challenge);
     }
+    const Runs* with_idle_nodes = nullptr;
     for (const Runs& own : designs) {
       if (!config_.baseline.empty() &&
           selection_matches_sweep_point(config_.baseline, design_of(own[0])))
@@ -73,11 +74,13 @@ class ScorecardRuns {
       }
       if (stopper.empty()) stopper = first_challenge_without_headroom(own);
       if (stopper.empty()) stopper = confirm_candidate(own);
-      if (stopper.empty()) return &own;
-      if (stopper == kNormalChallenge) continue;
+      if (stopper.empty() && !leaves_new_nodes_idle(own)) return &own;
+      if (stopper.empty() && with_idle_nodes == nullptr) with_idle_nodes = &own;
+      if (stopper.empty() || stopper == kNormalChallenge) continue;
       std::erase(first, stopper);
       first.insert(first.begin() + 1, stopper);
     }
+    if (with_idle_nodes != nullptr) return with_idle_nodes;
     for (const Runs& own : designs) forget_short_runs(own);
     return nullptr;
   }
@@ -159,6 +162,11 @@ class ScorecardRuns {
 
   ScorecardCell cell_of(std::size_t run) const {
     return judge_challenge_run(records_.at(run), config_.notes.headroom);
+  }
+
+  bool leaves_new_nodes_idle(const Runs& own) const {
+    return std::ranges::any_of(
+        own, [this](std::size_t run) { return cell_of(run).relief == JoinRelief::nothing; });
   }
 
   bool is_conclusive(std::size_t run) const {

@@ -58,7 +58,10 @@ void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metric
     if (std::ranges::any_of(ranking.points, is_above)) append_unique(metrics, metric);
   };
   add_if_above(kChallengeErrorsBefore, 0);
-  for (const char* metric : {kChallengeErrors, kP99}) append_unique(metrics, metric);
+  append_unique(metrics, kChallengeErrors);
+  add_if_above(kRateLimitedShare, 0);
+  if (metrics.back() == kRateLimitedShare) append_unique(metrics, kOtherErrorShare);
+  append_unique(metrics, kP99);
   add_if_above(kPeakDemand, 1);
   add_if_above(kMeanCpuDemand, 1);
   for (const char* metric : {kMaxUtilization, kMeanUtilization, kDemandImbalance, kHottestKeyShare,

@@ -36,6 +36,10 @@ class PriceWriter {
         std::ranges::all_of(design_.cells, &ScorecardCell::guarantees_fresh_reads);
     add(&PriceWriter::add_stale_reads, is_fresh ? "no stale reads" : "fresh reads not guaranteed");
     add_harms(false);
+    if (is_rate_limited()) {
+      add_range(kRateLimitedShare, "rejected by key_rate_limit");
+      add(&PriceWriter::add_other_errors, "no other errors");
+    }
     add(&PriceWriter::add_lags, "no lag");
     add(&PriceWriter::add_machines, "no extra machines");
     add_storage();
@@ -80,10 +84,17 @@ class PriceWriter {
     parts_.push_back(label + " " + qualifier + text);
   }
 
+  bool is_rate_limited() const {
+    return std::ranges::any_of(
+        design_.cells, [this](const auto& cell) { return mean(cell, kRateLimitedShare) > 0; });
+  }
+  void add_other_errors() { add_range(kOtherErrorShare, "other errors"); }
+
   void add_stale_reads() { add_harms(true); }
 
   void add_harms(bool of_stale_reads) {
     for (const Harm& harm : harms()) {
+      if (harm.kind == HarmKind::failed_requests && is_rate_limited()) continue;
       const auto has_it = [&](const ScorecardCell& cell) {
         return cell.point &&
                std::ranges::count(r_.harms[*cell.point], harm.metric, &Harm::metric) > 0;
@@ -179,7 +190,7 @@ std::vector<std::string> price_metrics() {
   return {kMeanStoredBytes, kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
           kRouterCores,     kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
           kMaxStoredBytes,  kUnfinishedMigrations, kChallengeMoved,     kFullestNodeBytes,
-          kMeanUtilization, kJoinMovedShare};
+          kMeanUtilization, kJoinMovedShare,       kRateLimitedShare,   kOtherErrorShare};
 }
 
 }  // namespace shardsim

@@ -165,7 +165,8 @@ ScorecardText::ScorecardText(const Ranking& ranking, const Scorecard& card)
 }
 
 std::string ScorecardText::title() const {
-  return r_.scorecards.size() > 1 ? conditions_name(card_.conditions) : "";
+  if (r_.scorecards.size() < 2) return {};
+  return card_.conditions.empty() ? "the config's values" : conditions_name(card_.conditions);
 }
 
 std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
@@ -296,6 +297,14 @@ std::string ScorecardText::recommendation() const {
   const char* const which = holding.size() == 1 && !r_.criteria.notes.is_quick ? "only"
                             : is_tight                                         ? "least loaded"
                                                                                : "simplest";
+  if (std::ranges::any_of(holding, [&](std::size_t d) {
+        return is_simpler_than_chosen(d) && card_.designs[d].has_headroom() &&
+               card_.designs[d].leaves_new_nodes_idle();
+      })) {
+    return fmt::format(
+        "Recommended: {}, the simplest {} that holds in {} and uses new nodes, with {}", chosen,
+        noun_, scope(), headroom);
+  }
   const bool follows_tight = !is_tight && std::ranges::any_of(card_.order, [&](std::size_t d) {
     return is_simpler_than_chosen(d) && standing(d) != "fails" && standing(d) != "unknown";
   });
@@ -330,7 +339,12 @@ bool ScorecardText::is_simpler_than_chosen(std::size_t design) const {
 std::string ScorecardText::reason_line() const {
   const auto best =
       std::ranges::find_if(card_.order, [&](std::size_t d) { return is_simpler_than_chosen(d); });
-  if (best == card_.order.end() || card_.designs[*best].has_headroom()) return {};
+  if (best == card_.order.end()) return {};
+  if (const ScoredDesign& d = card_.designs[*best]; d.has_headroom()) {
+    return d.holds && d.leaves_new_nodes_idle() && !d.is_baseline
+               ? "Reason: " + quoted_[*best] + " gives the nodes of a join nothing"
+               : "";
+  }
   std::size_t rival = card_.simplest_for_weaker_challenges().value_or(*best);
   if (!is_simpler_than_chosen(rival)) rival = *best;
   const ScoredDesign& design = card_.designs[rival];
@@ -408,6 +422,7 @@ std::vector<std::string> ScorecardText::verdict() const {
              adapting_line(),
              other_designs_line(),
              reason_line(),
+             join_relief_line(card_.designs[card_.chosen].relief()),
              close_rivals_line(r_, card_, quoted_),
              growth_line(r_.criteria.notes, card_)};
     const ScoredDesign& design = card_.designs[card_.chosen];

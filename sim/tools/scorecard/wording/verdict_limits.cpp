@@ -70,6 +70,14 @@ std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
           : "");
 }
 
+std::string join_relief_line(JoinRelief relief) {
+  if (relief != JoinRelief::later_data && relief != JoinRelief::nothing) return {};
+  return fmt::format("Join: new nodes bring no relief yet, because the old data stays in place; {}",
+                     relief == JoinRelief::later_data
+                         ? "they fill only over time"
+                         : "they get nothing until you move data to them");
+}
+
 std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
                               std::span<const std::string> names) {
   constexpr double kClose = 0.05;

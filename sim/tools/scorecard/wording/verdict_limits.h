@@ -17,6 +17,9 @@ std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card
 /// The load up to which more nodes keep the chosen design's headroom, if Growth found a limit.
 std::string growth_line(const ProblemNotes& notes, const Scorecard& card);
 
+/// Says so if a join moves no data to the new nodes.
+std::string join_relief_line(JoinRelief relief);
+
 /// Names the simpler designs that only just lack headroom under one seed.
 std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
                               std::span<const std::string> names);
