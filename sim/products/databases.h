@@ -56,6 +56,22 @@ struct LogCosts {
   Cost stall_every{};
 };
 
+/// The space that a database needs beside the bytes of its records.
+struct SpaceNeeds {
+  /// The default of /cluster/node/record_overhead, if a config names the database.
+  Bytes record_overhead{};
+  std::string_view overhead_source{};
+  double compaction_reserve{};  ///< the share of a disk that its manual keeps free
+  std::string_view reserve_source{};
+};
+
+/// The range of predicted over measured CPU time, on benchmarks that the costs were not taken from.
+struct KnownError {
+  double min_ratio{};
+  double max_ratio{};
+  std::uint32_t benchmarks{};  ///< 0: the costs are untested
+};
+
 /// A database preset for `cluster.node.database`. It supplies defaults for other node settings;
 /// explicit settings override them.
 struct Database {
@@ -68,6 +84,8 @@ struct Database {
   bool has_cost_units{};  ///< whether the units of /table/costs are times of this database
   bool streams_at_default_throttle{};  ///< whether the default of /store/rebalance/throttle is its
                                        ///< rate
+  SpaceNeeds space{};
+  KnownError known_error{};
 };
 
 /// All database presets. The first is the default for systems that specify none.
