@@ -18,6 +18,7 @@ struct KeyTraits {
   bool has_event_budget{};      ///< whether /detail is a count
   bool has_consistent_reads{};  ///< whether the config asks for strongly consistent reads
   bool has_capacity{};          ///< whether it has /store/capacity
+  bool has_challenge{};         ///< whether it is a cell of a design problem
 };
 
 /// A coarse class of FactCondition, for programs that list a product's facts.

@@ -126,7 +126,8 @@ class ProductDefaults {
             .has_event_budget = detail != nullptr && parse_count(*detail).value.has_value(),
             .has_consistent_reads = (!reads.empty() && reads != "follower") ||
                                     (consistent != nullptr && consistent->boolean),
-            .has_capacity = value_at(config_, "/store/capacity") != nullptr};
+            .has_capacity = value_at(config_, "/store/capacity") != nullptr,
+            .has_challenge = value_at(config_, "/challenge/name") != nullptr};
   }
 
   bool applies(const ProductFact& fact) const {
