@@ -63,6 +63,8 @@ struct SpaceNeeds {
   std::string_view overhead_source{};
   double compaction_reserve{};  ///< the share of a disk that its manual keeps free
   std::string_view reserve_source{};
+  Bytes series_memory{};  ///< the default of /time_series/series_memory
+  std::string_view series_source{};
 };
 
 /// The range of predicted over measured CPU time, on benchmarks that the costs were not taken from.
