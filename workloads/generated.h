@@ -39,6 +39,7 @@ struct GeneratedConfig {
     std::shared_ptr<const GeneratedConfig>
         normal{};  ///< null unless a challenge has changed the load
   } history{};
+  double requests_per_arrival{1};  ///< no setting: the factor that batching has applied to the rate
 };
 
 /// Generates requests from distributions. The content of request i depends only on the seed and i,
@@ -88,7 +89,7 @@ class GeneratedWorkload final : public Workload, public IdentifiedKeys, public K
   Bytes mean_value_size() const override;
   Rate mean_rate() const override { return Rate{mean_rate_.per_second + mean_extra_per_s()}; }
   std::pair<std::string, double> pace() const override {
-    return {Workload::pace().first, mean_rate_.per_second};
+    return {Workload::pace().first, mean_rate_.per_second / config_.requests_per_arrival};
   }
   std::vector<double> operation_shares() const override;
   WorkloadHistory history() const override { return history_; }

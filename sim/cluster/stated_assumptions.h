@@ -16,6 +16,12 @@ struct AssumedSetting {
   const char* wording;  ///< "{}" stands for its value
 };
 
+/// The records per write that a system's clients usually send.
+struct UsualBatch {
+  const char* pointer{};  ///< of the setting; null for none
+  std::uint32_t records{};
+};
+
 /// An optional part of a SystemModel; see system_parts.h.
 class StatedAssumptions {
  public:
@@ -37,6 +43,8 @@ class StatedAssumptions {
   virtual std::string deciding_costs(const ServiceConfig& /*service*/, Bytes /*value_size*/) const {
     return {};
   }
+  /// None if the config batches its writes already, or the system can't.
+  virtual UsualBatch usual_batch() const { return {}; }
 };
 
 /// The time until a node is marked down: from its failure or, under phi accrual, its last

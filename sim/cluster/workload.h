@@ -29,6 +29,9 @@ struct Operation : Option {
   bool several{};     ///< whether it is a multi-key operation
   bool within_key{};  ///< whether a scan reads the records under one key instead of a key range
   bool is_batch{};    ///< whether it is batch work; see ClientConfig::batch_timeout
+  /// Above 1, the config's rates and shares count this operation's records, and this many form one
+  /// request. A Workload always counts requests.
+  std::uint32_t records_per_request{1};
 };
 
 /// Requests that take similar work: those of an operation, or of one statement of a schema.
@@ -296,8 +299,10 @@ class WorkloadFactory {
   /// Sets the default of the keys' popularity; see SystemKind::key_exponent. Call it before
   /// describe().
   virtual void set_key_exponent(double exponent) { static_cast<void>(exponent); }
-  /// The mean rate of a run, if the settings alone give it; otherwise 0.
+  /// The mean request rate of a run, if the settings alone give it; otherwise 0.
   virtual Rate configured_rate(Duration /*run_duration*/) const { return Rate{0}; }
+  /// The requests per unit of /workload/arrivals/rate; see Operation::records_per_request.
+  virtual double requests_per_arrival() const { return 1; }
 };
 
 }  // namespace shardsim

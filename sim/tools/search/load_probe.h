@@ -167,6 +167,7 @@ class LoadProbe {
   bool ramps_{};           ///< the design adapts during a warm-up at lower rates
   bool has_timed_load_{};  ///< a longer warm-up could skip a burst, a flash crowd or a watched post
   bool inserts_{};
+  double requests_per_arrival_{1};
 };
 
 // The released forms of measure_max_throughput(); in sim/compat.
