@@ -24,11 +24,13 @@ namespace {
 
 class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
                              public ReadGuarantees,
+                             public CalibrationUnits,
                              public StatedAssumptions,
                              public DeclaredSettingTraits {
  public:
   using ModelByRows::ModelByRows;
 
+  RecordUnit record_unit() const override { return {.name = "event", .is_appended = true}; }
   std::vector<std::string> deciding_settings() const override {
     return {fmt::format("analytics.partitions={}", config_.partitions),
             "analytics.pane=" + text_of(config_.pane),

@@ -23,11 +23,19 @@ namespace {
 class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
                               public StatedAssumptions,
                               public ReadGuarantees,
+                              public CalibrationUnits,
                               public DeclaredTimeScales,
                               public DeclaredSettingTraits {
  public:
   using ModelByRows::ModelByRows;
 
+  RecordUnit record_unit() const override {
+    return {.name = "point", .size_in_value = TimeSeriesConfig::kPoint};
+  }
+  double records_per_seek(std::string_view operation) const override {
+    if (operation != "dashboard") return 0;
+    return static_cast<double>(TimeSeriesConfig::point_count(config_.recent, config_.interval));
+  }
   bool may_cache_reads() const override { return has_cache_tier(store_); }
   bool guarantees_fresh_reads() const override {
     return serves_only_fresh_reads(store_) && config_.roll_ups.empty();

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -135,6 +136,24 @@ class RunEstimates {
   virtual void correct_read_unit_warning(std::vector<Problem>& /*warnings*/,
                                          const Workload& /*workload*/, Duration /*duration*/,
                                          const std::function<double()>& /*measure_units*/) const {}
+};
+
+/// What the `records` in measurements of a server count, and which service times they determine.
+struct RecordUnit {
+  std::string_view name{"record"};  ///< in the singular
+  /// Above 0, a written value consists of many records of this size. They cost `write_kib`, and not
+  /// `multi_put`.
+  Bytes size_in_value{};
+  bool is_appended{};  ///< whether writes cost `append` instead of `put`
+};
+
+/// For a system whose operations are not charged like those of a key-value store; `fit` uses it.
+class CalibrationUnits {
+ public:
+  virtual ~CalibrationUnits() = default;
+  virtual RecordUnit record_unit() const { return {}; }
+  /// The records that a scan reads after each of its seeks; 0 if it seeks only once.
+  virtual double records_per_seek(std::string_view /*operation*/) const { return 0; }
 };
 
 /// A config change that may relieve hot spots; `advise` evaluates these.

@@ -80,6 +80,14 @@ OperationEffect classify_operation_by_name(std::string_view name) {
   return effect != OperationEffect::unknown ? effect : effect_of_first_verb(words, true);
 }
 
+bool is_standard_operation_name(std::string_view name) {
+  constexpr std::string_view kOthers =
+      " get gets head read scan select exist ping append del delete decr expire incr insert patch "
+      "post put rename set unlink update upsert write ";
+  const std::string word = lower_case(name);
+  return is_listed(word, kOthers) || is_listed(word, kRedisReads) || is_listed(word, kRedisWrites);
+}
+
 std::string_view map_to_get_or_put(std::string_view name) {
   const OperationEffect effect = classify_operation_by_name(name);
   return effect == OperationEffect::unknown ? "" : effect == OperationEffect::read ? "get" : "put";
