@@ -44,6 +44,7 @@ std::string name_of_bottleneck(const RequestDemand& demand, std::string_view cpu
     case ResourceKind::row_lock:
       return locks_tables ? "a row or table lock" : "a row lock";
     case ResourceKind::disk:
+    case ResourceKind::disk_writes:
       return "disk";
     case ResourceKind::outbound:
     case ResourceKind::inbound:

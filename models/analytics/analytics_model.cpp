@@ -75,7 +75,8 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
 
   SettingTraits setting_traits() const override {
     return {.terms = {{"/analytics/partition_by", "w_choices", "W-Choices"}},
-            .stores_by_arrival_rate = true};
+            .stores_by_arrival_rate = true,
+            .has_own_stored_sizes = true};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

@@ -39,20 +39,20 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
 Table& Service::add_table(std::string name, const Keys& keys, Bytes record_size,
                           const KeyScheme& scheme, bool is_append_only) {
   working_sets_.emplace_back();
-  Table& table = *tables_.emplace_back(
-      std::make_unique<Table>(TableSetup{.cluster = cluster_,
-                                         .config = config_,
-                                         .keys = keys,
-                                         .record_size = record_size,
-                                         .seed = input_.seed,
-                                         .scheme = scheme,
-                                         .log = is_append_only,
-                                         .closed_loop = input_.workload.closed_loop_clients() > 0,
-                                         .steady_log = is_append_only && input_.steady,
-                                         .like = tables_.empty() ? nullptr : &tables_[0]->shards(),
-                                         .number = static_cast<std::uint32_t>(tables_.size()),
-                                         .name = std::move(name),
-                                         .migrations = migrations_}));
+  Table& table = *tables_.emplace_back(std::make_unique<Table>(
+      TableSetup{.cluster = cluster_,
+                 .config = config_,
+                 .keys = keys,
+                 .record_size = record_size + cluster_.config().node.storage.record_overhead,
+                 .seed = input_.seed,
+                 .scheme = scheme,
+                 .log = is_append_only,
+                 .closed_loop = input_.workload.closed_loop_clients() > 0,
+                 .steady_log = is_append_only && input_.steady,
+                 .like = tables_.empty() ? nullptr : &tables_[0]->shards(),
+                 .number = static_cast<std::uint32_t>(tables_.size()),
+                 .name = std::move(name),
+                 .migrations = migrations_}));
   attach_mitigations(table);
   return table;
 }

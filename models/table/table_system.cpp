@@ -112,7 +112,7 @@ class TableSystemModel final : public StoreModel,
     return all;
   }
   SettingTraits setting_traits() const override {
-    return {.mechanism_values = {"global", "async"}};
+    return {.mechanism_values = {"global", "async"}, .has_own_stored_sizes = true};
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);

@@ -89,7 +89,9 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
       scales.changes.push_back({"/time_series/roll_over/at", config_.roll_over.at, Duration{0}});
   }
   SettingTraits setting_traits() const override {
-    return {.timed_sections = {{"/time_series/roll_over"}}, .has_lists_per_key = true};
+    return {.timed_sections = {{"/time_series/roll_over"}},
+            .has_lists_per_key = true,
+            .has_own_stored_sizes = true};
   }
   std::vector<AssumedSetting> settings_of_stored_size(bool /*is_size_stated*/) const override {
     return {{"/time_series/compression", "{}x compression"}};

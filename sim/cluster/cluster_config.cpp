@@ -97,14 +97,16 @@ void NodeConfig::describe(Fields& f) {
           "Relative share of the data, for placement strategies that support weights.",
           {0, 1e6, true});
   const std::size_t before = database;
-  f.choice("database", database, database_options(),
-           "Database preset: supplies the default service times for ./service. Naming one also "
-           "selects the product's contention, failover timeouts and read fan-out.");
+  f.choice(
+      "database", database, database_options(),
+      "Database preset: supplies the default service times for ./service. Naming one also "
+      "selects the product's contention, failover timeouts, read fan-out and record overhead.");
   if (database != before) apply_database_preset(database);
   f.supplies("database", "/cluster/node/service");
   if (f.sets("database")) {
     product = &database_presets()[database].behavior;
     contention.kind = product->contention;
+    storage.record_overhead = database_presets()[database].space.record_overhead;
   }
   f.add(contention);
   f.field("service", service,

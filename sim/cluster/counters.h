@@ -28,6 +28,7 @@ struct NodeCounters {
   std::uint64_t shed{};
   std::int64_t wasted_ns{};     ///< busy time of jobs that ended after the client's timeout
   std::int64_t receiving_ns{};  ///< busy time of the inbound network interface
+  std::int64_t written{};       ///< bytes of the replica writes of requests
 };
 
 /// Write-ahead log, cache and disk counters, summed over all nodes.

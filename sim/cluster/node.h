@@ -135,6 +135,7 @@ class alignas(64) Node {
     if (is_irregular_) [[unlikely]]
       report_request();
   }
+  void count_written(Bytes size) { counters_.written += size.count; }
   void count_sent_message(Bytes size) {
     ++counters_.messages;
     counters_.bytes += size.count;

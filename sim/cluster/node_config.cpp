@@ -81,7 +81,8 @@ StorageConfig::StorageConfig()
     : flush(constant_time_distribution(120us)), read(constant_time_distribution(100us)) {}
 
 void StorageConfig::describe(Fields& f) {
-  f.role(SettingRole::hardware, {"log", "memory", "disk", "compaction", "snapshot"});
+  f.role(SettingRole::hardware,
+         {"log", "memory", "disk", "compaction", "snapshot", "record_overhead"});
   f.optional_object(
       "log", has_log,
       "Write-ahead log with group commit: writes are acknowledged once they are flushed.",
@@ -102,7 +103,12 @@ void StorageConfig::describe(Fields& f) {
           "Size of the LRU record cache; evicted records are read from disk. With Redis or "
           "memcached, the limit on a node's data. 0: all records fit.");
   f.plausible_from(Bytes{10'000'000});
-  bool has_size = false;
+  f.field("record_overhead", record_overhead,
+          "Space that each stored record takes beside its value: its key, headers and index entry. "
+          "If the config names a ./database, the default is that product's. /workload/data_size "
+          "and listed shard sizes include it.",
+          {Bytes{0}, Bytes{1'000'000}});
+  bool has_limit = false;
   f.optional_object(
       "disk", has_disk,
       "The disk, which serves cache misses. A single size, such as \"4TB\", sets its size.",
@@ -111,7 +117,13 @@ void StorageConfig::describe(Fields& f) {
                    "Space for the node's data; a design that needs more fails. Compaction and "
                    "snapshots need further space. 0: unlimited.");
         disk.plausible_from(Bytes{100'000'000});
-        has_size = disk_size.count > 0 || disk.sets("size");
+        disk.size_per_second("write_bandwidth", write_bandwidth,
+                             "Bytes of replica writes that the disk stores per second; further "
+                             "writes wait. Deduct the log, compaction and moves. 0: unlimited.",
+                             {Bytes{0}, Bytes{INT64_MAX}});
+        disk.plausible_from(Bytes{100'000});
+        has_limit = disk_size.count > 0 || write_bandwidth.count > 0 || disk.sets("size") ||
+                    disk.sets("write_bandwidth");
         disk.field("read", read, "Latency of one disk read: a record, or 128 KiB of a scan.");
         disk.field("places", places, "Queue depth: concurrent disk reads; further reads wait.",
                    {1, 65536});
@@ -134,7 +146,7 @@ void StorageConfig::describe(Fields& f) {
                                      kNodeIntervalRange);
                       snapshot.field("work", snapshot_work, "CPU time of one snapshot.");
                     });
-  if (has_disk && memory.count == 0 && !has_size) {
+  if (has_disk && memory.count == 0 && !has_limit) {
     f.objection("disk",
                 "all records are in memory, so the disk would never be read; set the cache size "
                 "(./memory, such as \"64GiB\")");

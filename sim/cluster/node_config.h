@@ -66,17 +66,23 @@ struct StorageConfig {
   Duration snapshot_every{300'000'000'000};
   Duration snapshot_work{600'000'000};
 
-  Bytes disk_size{};    ///< 0: unlimited
-  bool is_in_memory{};  ///< no setting: the database keeps all data in memory
+  Bytes disk_size{};        ///< 0: unlimited
+  bool is_in_memory{};      ///< no setting: the database keeps all data in memory
+  Bytes write_bandwidth{};  ///< per second; 0: unlimited
+  Bytes record_overhead{};  ///< 0 in systems with SettingTraits::has_own_stored_sizes
 
   StorageConfig();
-  /// A disk without a size serves only cache misses, so it gives an in-memory database a second
-  /// tier.
+  /// A disk without a size or write bandwidth serves only cache misses, so it gives an in-memory
+  /// database a second tier.
   bool is_limited_by_memory() const {
-    return memory.count > 0 && is_in_memory && !(has_disk && disk_size.count == 0);
+    return memory.count > 0 && is_in_memory &&
+           !(has_disk && disk_size.count == 0 && write_bandwidth.count == 0);
   }
   bool reads_from_disk() const { return memory.count > 0 && !is_limited_by_memory(); }
-  bool is_enabled() const { return has_log || reads_from_disk() || compacts || takes_snapshots; }
+  bool delays_writes() const { return has_log || write_bandwidth.count > 0; }
+  bool is_enabled() const {
+    return delays_writes() || reads_from_disk() || compacts || takes_snapshots;
+  }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
 

@@ -109,8 +109,8 @@ bool NodeStorage::update_page_caches() {
 }
 
 bool NodeStorage::access_page_cache(std::uint64_t record, Bytes size, bool is_recent) {
-  return !update_page_caches() ||
-         (is_recent && recent_memory_ ? recent_memory_ : memory_)->access_record(record, size);
+  return !update_page_caches() || (is_recent && recent_memory_ ? recent_memory_ : memory_)
+                                      ->access_record(record, size + config_.record_overhead);
 }
 
 std::uint32_t NodeStorage::look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
@@ -127,7 +127,7 @@ void NodeStorage::read(Node::Job& job, std::uint64_t record, Bytes size) {
 
 void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
   record_served_write(record, size);
-  if (config_.has_log) job.require_log_flush();
+  if (config_.delays_writes()) job.require_log_flush();
 }
 
 void NodeStorage::add_sequential_io(Node::Job& job, Bytes size, bool modifies_data) {
@@ -139,6 +139,12 @@ void NodeStorage::add_sequential_io(Node::Job& job, Bytes size, bool modifies_da
 void NodeStorage::record_served_write(std::uint64_t record, Bytes size) {
   access_page_cache(record, size, /*is_recent=*/true);
   mark_dirty_for_snapshot();
+  if (config_.write_bandwidth.count > 0) {
+    const double ns =
+        1e9 * static_cast<double>(size.count) / static_cast<double>(config_.write_bandwidth.count);
+    writing_until_ = std::max(writing_until_, simulation_.now()) +
+                     scaled_by_slowdown(Duration{round_capped(ns, Durations::kLongest.count())});
+  }
   if (!config_.compacts) return;
   unmerged_ += size;
   if (unmerged_ < config_.merge_every) return;
@@ -189,8 +195,14 @@ Task<bool> NodeStorage::read_disk(std::uint32_t read_count, bool is_streaming) {
 }
 
 Task<bool> NodeStorage::wait_until_durable(WaitTicket ticket) {
-  if (!config_.has_log) co_return true;
   const std::uint32_t incarnation = node_.incarnation();
+  if (const Time begin = simulation_.now(); writing_until_ > begin) {
+    node_.announce_wait(ticket, WaitCause::disk, begin, writing_until_);
+    co_await simulation_.until(writing_until_);
+    co_await UntilUnpaused{node_};
+    node_.record_wait(ticket, WaitCause::disk, begin, simulation_.now());
+  }
+  if (!config_.has_log) co_return node_.incarnation() == incarnation;
   const Time since = simulation_.now();
   node_.announce_wait(ticket, WaitCause::log, since);
   co_await NextFlush{*this};

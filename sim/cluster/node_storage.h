@@ -81,7 +81,7 @@ class NodeStorage {
   /// records.
   std::uint32_t look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
                                              Bytes bytes_already_read = {}, bool is_recent = false);
-  /// Declares that `job` writes a record. With a log, it completes after the next flush.
+  /// Declares that `job` writes a record. It completes when the write is durable.
   void write(Node::Job& job, std::uint64_t record, Bytes size);
   /// The job sequentially reads migrating data. With `modifies_data`, it also stores or later
   /// deletes that data.
@@ -90,6 +90,8 @@ class NodeStorage {
   /// The CPU time of the compactions that are due.
   Duration compaction_backlog() const { return to_merge_; }
   bool has_write_ahead_log() const { return config_.has_log; }
+  /// Whether a write must wait_until_durable().
+  bool delays_writes() const { return config_.delays_writes(); }
   /// Records a write whose service has already finished; see wait_until_durable().
   void record_served_write(std::uint64_t record, Bytes size);
   /// Waits until earlier writes are durable; false if the node crashed meanwhile.
@@ -172,6 +174,7 @@ class NodeStorage {
   std::uint32_t incarnation_{};              ///< the node's incarnation in which memory_ was filled
   Permits disk_slots_;
   std::uint64_t access_count_{};
+  Time writing_until_{};  ///< when the disk will have stored the writes so far
 
   Bytes unmerged_{};     ///< bytes written since the last compaction was triggered
   Duration to_merge_{};  ///< compaction backlog, in CPU time

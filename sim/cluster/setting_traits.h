@@ -37,6 +37,7 @@ struct SettingTraits {
   std::vector<std::string_view> inputs_of_assumptions{};
   bool stores_by_arrival_rate{};  ///< a retention keeps the inserts of the workload's rate
   bool has_lists_per_key{};       ///< a user expects that a popular key stores a longer list
+  bool has_own_stored_sizes{};    ///< to which /cluster/node/record_overhead adds nothing
 };
 
 /// An optional part of a SystemModel; see system_parts.h.

@@ -44,7 +44,8 @@ void describe_demand_by_resource(const Demand& demand, MetricSink& sink) {
   sink.map(
       "resources", "<resource>", present,
       "Those that the cluster has of cpu, core, disk, outbound, inbound, routers, consumer, "
-      "row_lock, capacity, key_rate, caches, cache_network, disk_space and memory_space.",
+      "row_lock, capacity, key_rate, caches, cache_network, disk_space, memory_space and "
+      "disk_writes.",
       [](ResourceKind kind) { return description_of(kind).name; },
       [&](ResourceKind kind) {
         const DemandOnResource& own = demand.resources[kind];
@@ -133,6 +134,14 @@ void describe_demand(const Demand& demand, MetricSink& sink) {
                    sink.called("the days of history that fit", "days of history");
                    sink.more_is_better();
                  });
+  sink.number("written_bytes_per_s", demand.written_bytes_per_s,
+              "The most bytes of replica writes that any node stores per second.");
+  sink.called("the bytes that a node writes per second", "written per node");
+  sink.object_if(demand.resident_bytes > 0, "resident", "Present only if series take memory.", [&] {
+    sink.number("max_bytes", demand.resident_bytes,
+                "The most memory that the active series take on any node.");
+    sink.called("the memory of a node's active series", "series memory");
+  });
 }
 
 }  // namespace shardsim

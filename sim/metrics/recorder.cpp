@@ -325,7 +325,8 @@ NodeCounters Recorder::counters(NodeId id) const {
           .dropped = n.now.dropped - n.before.dropped,
           .shed = n.now.shed - n.before.shed,
           .wasted_ns = n.now.wasted_ns - n.before.wasted_ns,
-          .receiving_ns = n.now.receiving_ns - n.before.receiving_ns};
+          .receiving_ns = n.now.receiving_ns - n.before.receiving_ns,
+          .written = n.now.written - n.before.written};
 }
 
 double Recorder::node_membership_s(NodeId id) const {

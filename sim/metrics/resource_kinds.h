@@ -23,7 +23,8 @@ enum class ResourceKind : std::uint8_t {
   caches,
   cache_network,
   disk_space,
-  memory_space
+  memory_space,
+  disk_writes
 };
 
 struct ResourceDescription {
@@ -77,6 +78,8 @@ inline constexpr auto kResourceKinds = std::to_array<ResourceDescription>({
      "/metrics/demand/resources/disk_space/max"},
     {ResourceKind::memory_space, "memory_space", "memory", "",
      "/metrics/demand/resources/memory_space/max"},
+    {ResourceKind::disk_writes, "disk_writes", "disk write bandwidth", "bytes written",
+     "/metrics/demand/resources/disk_writes/max"},
 });
 
 constexpr const ResourceDescription& description_of(ResourceKind kind) {

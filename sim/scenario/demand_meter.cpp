@@ -22,7 +22,8 @@ double instance_time(const ResourceTimes& times, ResourceKind kind, std::size_t 
 /// The node of each instance of a resource; empty if it is no resource of the nodes.
 std::vector<std::uint32_t> nodes_of_instances(const Cluster& cluster, ResourceKind kind) {
   const bool is_per_node = kind == ResourceKind::cpu || kind == ResourceKind::disk ||
-                           kind == ResourceKind::outbound || kind == ResourceKind::inbound;
+                           kind == ResourceKind::disk_writes || kind == ResourceKind::outbound ||
+                           kind == ResourceKind::inbound;
   std::vector<std::uint32_t> nodes;
   for (std::uint32_t i = 0; i < cluster.size(); ++i) {
     if (is_per_node) nodes.push_back(i);

@@ -24,6 +24,7 @@ ClusterConfig overprovisioned_cluster_config(ClusterConfig config) {
   config.node.servers *= kFactor;
   config.node.contention.overprovisioning = kFactor;
   config.node.storage.places *= kFactor;
+  config.node.storage.write_bandwidth = Bytes{};
   for (NodeClassConfig& node_class : config.classes) {
     if (node_class.servers) *node_class.servers *= kFactor;
   }
@@ -88,6 +89,8 @@ ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const 
     for (const Duration time : node.core_busy_times()) add_own(ResourceKind::core, time.count());
     if (storage != nullptr && i < storage->disk_busy.size())
       add_own(ResourceKind::disk, storage->disk_busy[i].count(), real.node.storage.places);
+    if (const auto per_s = static_cast<double>(real.node.storage.write_bandwidth.count); per_s > 0)
+      add_own(ResourceKind::disk_writes, counters.written, per_s * 1e-9);
     if (bits_per_s > 0) add_own(ResourceKind::outbound, counters.bytes, bits_per_s * 1e-9 / 8);
     if (simulated_bits_per_s > 0)
       add_own(ResourceKind::inbound, counters.receiving_ns, bits_per_s / simulated_bits_per_s);

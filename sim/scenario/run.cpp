@@ -332,6 +332,7 @@ class ScenarioRun {
     input.clients = clients_.counters().since(clients_before_);
     input.system.wants_storage =
         options_.stored || has_limited_space(scenario_.cluster) ||
+        scenario_.cluster.node.storage.memory.count > 0 ||
         (challenge_ && challenge_->has_bound_on(&is_storage_imbalance_metric));
     input.system.wants_planned_storage = challenge_ || has_limited_space(scenario_.cluster);
     system_->report(input.system);

@@ -74,6 +74,8 @@ void complete_from_served(Demand& ample, const ServedDemand& run) {
   if (run.is_throttled) ample.bound = DemandBound::lower;
   ample.added_bytes_per_day = served.added_bytes_per_day;
   ample.history_days = served.history_days;
+  ample.written_bytes_per_s = served.written_bytes_per_s;
+  ample.resident_bytes = served.resident_bytes;
 }
 
 }  // namespace
@@ -95,6 +97,11 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   cap_at_capacity(demand);
   if (const double used = key_quota_utilization(input.limits); std::isfinite(used))
     demand.resources[ResourceKind::key_rate] = {used, used, used};
+  for (std::uint32_t i = 0; i < recorder.node_count(); ++i) {
+    const auto written = static_cast<double>(recorder.counters(NodeId{i}).written);
+    demand.written_bytes_per_s =
+        std::fmax(demand.written_bytes_per_s, ratio(written, window.length_s));
+  }
   add_space_demand(scenario.cluster, input.system, demand);
   served.is_throttled = is_throttled(input.system);
   served.is_overloaded = has_overloaded_machine(input, demand);

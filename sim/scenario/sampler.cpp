@@ -383,6 +383,8 @@ NodeWork::Busy Sampler::busy_ns_per_resource() const {
     for (const Duration busy : node.core_busy_times())
       all.push_back(static_cast<double>(busy.count()));
     all.push_back(static_cast<double>(node.counters().busy_ns) / node.setup().servers);
+    if (const Bytes per_s = parts_.cluster.config().node.storage.write_bandwidth; per_s.count > 0)
+      all.back() = std::max(all.back(), 1e9 * ratio(node.counters().written, per_s.count));
     if (storage == nullptr || i >= storage->disk_busy.size()) continue;
     const double queue_depth = parts_.cluster.config().node.storage.places;
     all.back() =

@@ -9,6 +9,7 @@
 #include "sim/cluster/failure_domains.h"
 #include "sim/cluster/listed_topology.h"
 #include "sim/cluster/read_guarantees.h"
+#include "sim/cluster/setting_traits.h"
 #include "sim/config/text.h"
 #include "sim/scenario/challenge_bounds.h"
 
@@ -221,6 +222,11 @@ void Scenario::describe_system(Fields& f) {
   if (f.sets("challenge")) f.without_effect("sample_above", "a challenge is never sampled");
   describe_product(f);
   f.field("cluster", cluster, "The nodes, their topology and their network.");
+  if (system_part<DeclaredSettingTraits>().setting_traits().has_own_stored_sizes) {
+    cluster.node.storage.record_overhead = Bytes{};
+    f.without_effect("cluster/node/record_overhead",
+                     "this system's stored sizes include their overhead (/system)");
+  }
   describe_system_specific_settings(f);
   f.object("store", "The data store: placement, replication and rebalancing.",
            [this](Fields& inner) { model_->describe_store(inner, cluster); });

@@ -10,6 +10,7 @@
 #include "sim/cluster/setting_traits.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
+#include "sim/config/readable.h"
 #include "sim/config/text.h"
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/design_checks.h"
@@ -19,17 +20,42 @@ namespace shardsim {
 
 namespace {
 
-double needed_space_of(std::size_t node, const SystemReport& report) {
+double needed_data_space_of(std::size_t node, const SystemReport& report) {
   const std::vector<double>& planned = report.planned_storage_bytes;
   return std::max(report.storage_bytes[node], node < planned.size() ? planned[node] : 0);
 }
 
+bool stores_data_in(Limit which, const ClusterConfig& cluster) {
+  return which == Limit::disk_size || cluster.node.storage.is_limited_by_memory();
+}
+
+double checked_resident_bytes_of(std::size_t node, Limit which, const ResidentMemory& resident) {
+  const bool counts = which == Limit::memory_size && resident.is_stated;
+  return counts && node < resident.bytes_by_node.size() ? resident.bytes_by_node[node] : 0;
+}
+
+double needed_space_of(std::size_t node, Limit which, const ClusterConfig& cluster,
+                       const SystemReport& report) {
+  return (stores_data_in(which, cluster) ? needed_data_space_of(node, report) : 0) +
+         checked_resident_bytes_of(node, which, report.resident);
+}
+
 /// 0 if it is unlimited.
-Bytes available_space_of(std::size_t node, Limit which, const ClusterConfig& cluster) {
+Bytes available_space_of(std::size_t node, Limit which, const ClusterConfig& cluster,
+                         const SystemReport& report) {
   const StorageConfig& common = cluster.node.storage;
-  if (which == Limit::memory_size) return common.is_limited_by_memory() ? common.memory : Bytes{};
+  if (which == Limit::memory_size) {
+    const bool has_resident = report.resident.is_stated && !report.resident.bytes_by_node.empty();
+    return common.is_limited_by_memory() || has_resident ? common.memory : Bytes{};
+  }
   const Bytes own = cluster.class_of_node(node).disk;
   return own.count > 0 ? own : common.disk_size;
+}
+
+ResidentPeak resident_peak_of(const ClusterConfig& cluster, const ResidentMemory& resident) {
+  if (resident.bytes_by_node.empty()) return {};
+  return {std::ranges::max(resident.bytes_by_node), resident.subject, resident.setting,
+          resident.is_stated && cluster.node.storage.memory.count > 0};
 }
 
 SystemReport report_at_start(const Scenario& scenario) {
@@ -56,7 +82,7 @@ bool has_limited_space(const ClusterConfig& cluster) {
 double fullest_node_bytes(const SystemReport& report) {
   double fullest = kUnknown;
   for (std::size_t node = 0; node < report.storage_bytes.size(); ++node)
-    fullest = std::fmax(fullest, needed_space_of(node, report));
+    fullest = std::fmax(fullest, needed_data_space_of(node, report));
   return fullest;
 }
 
@@ -65,8 +91,9 @@ std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemRepo
   for (const Limit which : {Limit::disk_size, Limit::memory_size}) {
     LimitUse fullest;
     for (std::size_t node = 0; node < report.storage_bytes.size(); ++node) {
-      const LimitUse use{which, needed_space_of(node, report),
-                         static_cast<double>(available_space_of(node, which, cluster).count)};
+      const LimitUse use{
+          which, needed_space_of(node, which, cluster, report),
+          static_cast<double>(available_space_of(node, which, cluster, report).count)};
       if (use.limit > 0 && (fullest.limit == 0 || use.usage() > fullest.usage())) fullest = use;
     }
     if (fullest.limit > 0) usage.push_back(fullest);
@@ -81,10 +108,12 @@ void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, 
     double available = 0;
     for (std::size_t node = 0; node < report.storage_bytes.size(); ++node) {
       const auto space =
-          static_cast<double>(available_space_of(node, fullest.which, cluster).count);
-      if (space == 0 || needed_space_of(node, report) == 0) continue;
-      needed += report.storage_bytes[node];
+          static_cast<double>(available_space_of(node, fullest.which, cluster, report).count);
+      if (space == 0 || needed_space_of(node, fullest.which, cluster, report) == 0) continue;
+      needed += checked_resident_bytes_of(node, fullest.which, report.resident);
       available += space;
+      if (!stores_data_in(fullest.which, cluster)) continue;
+      needed += report.storage_bytes[node];
       if (node >= report.added_bytes_per_s.size() || report.added_bytes_per_s[node] == 0) continue;
       const double for_history =
           std::max(space - report.storage_bytes[node] + report.history_bytes[node], 0.0);
@@ -97,25 +126,39 @@ void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, 
         .mean = ratio(needed, available),
         .without_streaming = fullest.usage()};
   }
+  demand.resident_bytes = resident_peak_of(cluster, report.resident).bytes;
   for (const double per_s : report.added_bytes_per_s)
     demand.added_bytes_per_day = std::fmax(demand.added_bytes_per_day, 0) + per_s * kSecondsPerDay;
 }
 
-double initial_fullest_node_bytes(const Scenario& scenario) {
-  return fullest_node_bytes(report_at_start(scenario));
+InitialSpace initial_space_of(const Scenario& scenario) {
+  const SystemReport report = report_at_start(scenario);
+  return {fullest_node_bytes(report), resident_peak_of(scenario.cluster, report.resident)};
 }
 
 std::vector<Problem> space_warnings(const Scenario& scenario) {
-  if (!has_limited_space(scenario.cluster)) return {};
+  const auto memory = static_cast<double>(scenario.cluster.node.storage.memory.count);
+  if (!has_limited_space(scenario.cluster) && memory == 0) return {};
   std::vector<Problem> warnings;
   if (const auto workload = build_scenario_workload(scenario);
-      workload->closed_loop_clients() > 0 && workload->history().size.count == 0 &&
+      has_limited_space(scenario.cluster) && workload->closed_loop_clients() > 0 &&
+      workload->history().size.count == 0 &&
       scenario.system_part<DeclaredSettingTraits>().setting_traits().stores_by_arrival_rate) {
     warnings.push_back({Problem::Kind::warning, "/workload/arrivals",
                         "closed-loop clients have no rate, so a retention adds no stored data",
                         "set data_size"});
   }
-  for (const LimitUse& use : space_usage(scenario.cluster, report_at_start(scenario))) {
+  const SystemReport report = report_at_start(scenario);
+  if (const ResidentPeak peak = resident_peak_of(scenario.cluster, report.resident);
+      !peak.is_checked && memory > 0 && peak.bytes > memory) {
+    warnings.push_back(
+        {Problem::Kind::warning, "/cluster/node/memory",
+         fmt::format("a node's {} take about {} by default, more than its {}", peak.subject,
+                     readable_bytes(peak.bytes), readable_bytes(memory)),
+         fmt::format("state {} to judge and size by it", peak.setting), "",
+         Problem::Prediction::lack_of_space});
+  }
+  for (const LimitUse& use : space_usage(scenario.cluster, report)) {
     for (const FailedCheck& failed : failed_checks({.limits = {use}})) {
       warnings.push_back({Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space),
                           failed.reason,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "sim/cluster/limits.h"
@@ -27,8 +28,21 @@ std::vector<LimitUse> space_usage(const ClusterConfig& cluster, const SystemRepo
 /// Sets the demand on disk space and memory, and the growth of the stored data.
 void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, Demand& demand);
 
-/// Builds the system to find the most data on any node at its start.
-double initial_fullest_node_bytes(const Scenario& scenario);
+/// The most ResidentMemory on any node.
+struct ResidentPeak {
+  double bytes{};
+  std::string_view subject{};
+  std::string_view setting{};
+  bool is_checked{};  ///< against the node's memory
+};
+
+struct InitialSpace {
+  double fullest_node_bytes{};
+  ResidentPeak resident{};
+};
+
+/// Builds the system to find what its nodes hold at its start.
+InitialSpace initial_space_of(const Scenario& scenario);
 
 /// Builds the system, and warns if its initial data does not fit.
 std::vector<Problem> space_warnings(const Scenario& scenario);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <iterator>
 #include <numeric>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "sim/cluster/run_history.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
@@ -206,7 +208,11 @@ void report_growth(const std::vector<double>& stored, double added_bytes_per_s,
 
 void Table::accumulate(const Workload& workload, OperationId insert, double bytes_per_insert) {
   const std::vector<double> rates = workload.history().per_s;
-  added_bytes_per_s_ = insert.index() < rates.size() ? rates[insert.index()] * bytes_per_insert : 0;
+  if (insert.index() >= rates.size()) return;
+  const Bytes overhead = shards_.cluster().config().node.storage.record_overhead;
+  const double with_overhead =
+      std::fmax(ratio(shards_.record_size().count, (shards_.record_size() - overhead).count), 1);
+  added_bytes_per_s_ = rates[insert.index()] * bytes_per_insert * with_overhead;
 }
 
 void Table::report(SystemReport& report) const {

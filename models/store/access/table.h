@@ -129,7 +129,7 @@ class Table : public CountedByCluster {
   bool covers_all_partitions() { return replication_->covers_all_partitions(); }
 
   /// Declares that each request of this operation in the workload's history adds these bytes to
-  /// each replica.
+  /// each replica, before the overhead of its records.
   void accumulate(const Workload& workload, OperationId insert, double bytes_per_insert);
 
   /// Lets the table grow by the new records that this operation writes. Call at most once.

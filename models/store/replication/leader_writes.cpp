@@ -37,9 +37,10 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
                 .waiting = &wait});
   versions.apply(request.record, leader, version);
   shards_.work_counters().stored += request.size;
+  cluster_[leader].count_written(request.size);
   NodeStorage* const storage = cluster_[leader].storage();
   if (storage != nullptr) storage->record_served_write(key.hash, request.size);
-  if (storage != nullptr && storage->has_write_ahead_log()) {
+  if (storage != nullptr && storage->delays_writes()) {
     flush_leader_log(request, key, version, ref);
   } else {
     g.log.mark_stored(g.log.end() - 1, g.leader);

@@ -88,6 +88,7 @@ class ReplicaWork : public CountedByCluster {
   }
   /// Adds the I/O for writing the request's record.
   void add_write_io(Node::Job& job, const ReplicaRequest& request) {
+    cluster_[request.to].count_written(request.size);
     if (stores_) [[unlikely]]
       add_storage_write(job, request.to, request.record, request.size);
   }

@@ -119,6 +119,7 @@ Process SharedMessages::transmit_batch(Message** created) {
   Node::Job job = message.replicates ? node.serve_ignoring_queue_limit(demand, &request.context)
                                      : node.serve(demand, &request.context);
   job.pin_to_core(message.core);
+  if (message.replicates) node.count_written(request.size);
   if (stores_) [[unlikely]]
     add_batch_storage_io(message, job);
   co_await job;

@@ -134,7 +134,7 @@ class Shards {
   const Membership& membership() const { return now_.membership; }
   const Replacements& replacements() const;
 
-  /// The mean size of a record.
+  /// The mean size of a stored record, with its overhead.
   Bytes record_size() const { return setup_.record_size; }
   double key_count() const { return keys_.count(); }
   bool has_closed_loop_clients() const { return setup_.closed_loop; }

@@ -171,11 +171,14 @@ class CapacitySearch {
       problem.failed = search.failed;
       result.sized = size_with_headroom(problem);
     }
-    if (result.sized.nodes > 0) result.sized.peak_rate = peak_rate_at(index, result.sized.nodes);
-    // Trials count the stored data only if it is limited.
-    if (result.sized.nodes > 0 && std::isnan(result.sized.fullest_node_bytes))
-      result.sized.fullest_node_bytes =
-          initial_fullest_node_bytes(scenario_at(index, result.sized.nodes));
+    if (SizedCluster& sized = result.sized; sized.nodes > 0) {
+      sized.peak_rate = peak_rate_at(index, sized.nodes);
+      const InitialSpace initial = initial_space_of(scenario_at(index, sized.nodes));
+      sized.resident = initial.resident;
+      // Trials count the stored data only if it is limited.
+      if (std::isnan(sized.fullest_node_bytes))
+        sized.fullest_node_bytes = initial.fullest_node_bytes;
+    }
     tell(result.values, format_progress_line(result));
   }
 

@@ -95,7 +95,7 @@ class CapacityWriter {
     if (is_quick_sizing(config_, options_))
       return "; sizes are estimates from short runs (--quick); `run` at a size confirms it";
     if (options_.rate)
-      return fmt::format("; sizes are within {:g}% (--tolerance)", 100 * options_.tolerance);
+      return fmt::format("; the search steps by {:g}% (--tolerance)", 100 * options_.tolerance);
     return fmt::format(
         "; within {:g}% of the limit (--tolerance), so without headroom; CPU is that in the "
         "limiting challenge",

@@ -10,14 +10,13 @@
 #include <tuple>
 
 #include "sim/config/json_text.h"
-#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
-#include "sim/scenario/run.h"
 #include "sim/tools/capacity/challenge_trials.h"
+#include "sim/tools/capacity/size_caveats.h"
+#include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/ranking/design_names.h"
-#include "sim/tools/scorecard/wording/verdict_limits.h"
 #include "sim/tools/search/cluster_size.h"
 
 namespace shardsim {
@@ -40,36 +39,6 @@ std::string brief_size_limit_text(const SizedCluster& sized) {
           : sized.limit == "network interface" ? "network"
                                                : sized.limit) +
          ": " + sized.challenge;
-}
-
-std::string fullest_node_line(const SizedCluster& sized) {
-  if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
-  return fmt::format("The fullest node stores {}{}", readable_bytes(sized.fullest_node_bytes),
-                     std::isnan(sized.space_utilization)
-                         ? "; space was not checked (--set disk=4TB does)"
-                         : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
-                                       std::ceil(100 * sized.space_utilization)));
-}
-
-/// Says so if a challenge makes a key larger than any of the stored data is.
-std::string brief_large_key_line(const ConfigFile& config, const SustainedLoad& design) {
-  for (std::size_t i = 0; i < config.points.size(); ++i) {
-    const Point& point = config.points[i];
-    const JsonValue* flash = value_at(point.config, "/workload/keys/flash/0/share");
-    if (flash == nullptr || point.challenge.empty() ||
-        without_challenge(point.values) != design.values)
-      continue;
-    const WorkloadHistory history = build_scenario_workload(config.scenario(i))->history();
-    const double share = parse_real(*flash).value.value_or(0);
-    if (history.popularity.groups.empty() ||
-        share <= 1.001 * history.popularity.groups.front().share_each)
-      continue;
-    return fmt::format(
-        "Large key: \"{0}\" gives one key {1:g}% of the requests, but no extra data; --set "
-        "largest.share={1:g}% makes it last",
-        point.challenge, 100 * share);
-  }
-  return {};
 }
 
 /// The swept values that its name does not stand for.
@@ -219,6 +188,10 @@ std::string SizingOutput::run_command(const SustainedLoad& design) const {
   }
   if (const auto& resolution = config_.resolution; resolution && resolution->data_size_replicas > 0)
     command += fmt::format(" --set workload.data_size_replicas={}", resolution->data_size_replicas);
+  if (const auto& resolution = config_.resolution; resolution && resolution->node_rate_cores > 0) {
+    if (const JsonValue* rate = value_at(resolution->first.config, kNodeRateSetting))
+      command += " --set node_rate=" + node_rate_per_core(*rate, resolution->node_rate_cores).text;
+  }
   command += fmt::format(" --set nodes={}", design.sized.nodes);
   return command + (design.sized.has_searched_caches
                         ? fmt::format(" --set store.caches.count={}", design.sized.caches)
@@ -243,11 +216,8 @@ Document SizingOutput::verdict() const {
   if (!strengths.empty()) doc.summary("Strengths: " + join_with_commas(strengths));
   for (const SustainedLoad& design : found_.points) {
     if (!design.sized.is_recommended) continue;
-    doc.blank_line().summary(recommendation(design)).summary(fullest_node_line(design.sized));
-    for (const std::string& line :
-         {brief_large_key_line(config_, design), join_relief_line(design.relief())}) {
-      if (!line.empty()) doc.summary(line);
-    }
+    doc.blank_line().summary(recommendation(design));
+    for (const std::string& line : size_caveats(config_, design)) doc.summary(line);
     doc.verbatim(run_command(design));
   }
   return doc;

@@ -317,6 +317,8 @@ class ConfigReader {
             keep_records_of_data_size(given.config, merged_.config, config_))
       resolution_->data_size_replicas = replicas;
     take_assumed_cores_from_classes(given.config);
+    if (const std::uint32_t cores = keep_core_speed_of_node_rate(given.config, merged_.config))
+      resolution_->node_rate_cores = cores;
     Selection selection;
     for (const auto& swept : values) {
       if (unrecorded_.contains(swept.first)) continue;

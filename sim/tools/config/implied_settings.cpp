@@ -4,11 +4,14 @@
 
 #include "sim/config/quantities.h"
 #include "sim/config/value_origin.h"
+#include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/shorthands.h"
 
 namespace shardsim {
 
 namespace {
+
+constexpr const char* kCoresOfNode = "/cluster/node/servers";
 
 /// 0 if it is unknown.
 std::uint32_t replication_factor_in(JsonValue point, const ConfigFile& config) {
@@ -35,9 +38,21 @@ std::uint32_t keep_records_of_data_size(JsonValue& point, const JsonValue& unswe
   return replicas;
 }
 
+std::uint32_t keep_core_speed_of_node_rate(JsonValue& point, JsonValue unswept) {
+  const JsonValue* rate = value_at(point, kNodeRateSetting);
+  if (rate == nullptr || rate->text.ends_with(kPerCoreSuffix) ||
+      origin_of(*rate).source == ValueSource::sweep)
+    return 0;
+  take_assumed_cores_from_classes(unswept);
+  const std::uint64_t usual = NodeConfig{}.servers;
+  const std::uint64_t cores = count_or(value_at(unswept, kCoresOfNode), usual);
+  if (cores == count_or(value_at(point, kCoresOfNode), usual)) return 0;
+  set_value(point, kNodeRateSetting, node_rate_per_core(*rate, cores));
+  return static_cast<std::uint32_t>(cores);
+}
+
 void take_assumed_cores_from_classes(JsonValue& point) {
-  constexpr const char* kCores = "/cluster/node/servers";
-  const JsonValue* assumed = value_at(point, kCores);
+  const JsonValue* assumed = value_at(point, kCoresOfNode);
   const JsonValue* classes = value_at(point, "/cluster/classes");
   if (assumed == nullptr || classes == nullptr ||
       origin_of(*assumed).source != ValueSource::problem)
@@ -51,7 +66,7 @@ void take_assumed_cores_from_classes(JsonValue& point) {
     nodes += count_or(one.find("count"), 1);
   }
   if (fewest != nullptr && nodes >= count_or(value_at(point, "/cluster/nodes"), UINT64_MAX))
-    set_value(point, kCores, *fewest);
+    set_value(point, kCoresOfNode, *fewest);
 }
 
 }  // namespace shardsim

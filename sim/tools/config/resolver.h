@@ -33,6 +33,8 @@ struct Resolution {
   std::vector<Problem> unit_warnings{};  ///< on values that probably lack their unit
   /// The replication factor to which `data_size` refers, if some point has another; otherwise 0.
   std::uint32_t data_size_replicas{};
+  /// The cores to which `node_rate` refers, if some point has others; otherwise 0.
+  std::uint32_t node_rate_cores{};
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in

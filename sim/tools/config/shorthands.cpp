@@ -15,6 +15,7 @@
 #include "sim/config/text.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/expanding_point.h"
+#include "sim/tools/config/node_rate.h"
 
 namespace shardsim {
 
@@ -41,6 +42,7 @@ std::span<const Shorthand> all_shorthands() {
         {kDataSizeSetting, {kKeyCountTarget, kHistorySizeSetting}},
         {kDataSizeReplicasSetting, {}},
         {kShardCountSetting, {kNodeCountSetting}},
+        {kNodeRateSetting, {}},
         {kOperationRatesSetting, {kRateTarget, kMixTarget}},
         {kRateFactorSetting, {}},
         {kLabVnodesSetting, {}},
@@ -155,7 +157,9 @@ class ReplicaShorthandExpander {
     const Parsed<Sizes> sizes = parse_sizes(point_.resolved("/workload/value_size"));
     if (!sizes.value) return;  // the workload has no value size, which the reader reports
     const double mean = std::clamp(std::round(sizes.value->bytes().mean()), 1.0, 1e15);
-    const double per_key = mean * static_cast<double>(replicas_of_data_size_);
+    const auto overhead =
+        static_cast<double>(point_.scenario().cluster.node.storage.record_overhead.count);
+    const double per_key = (mean + overhead) * static_cast<double>(replicas_of_data_size_);
     const double keys = static_cast<double>(size.value->count) / per_key;
     if (keys < 1) {
       return point_.add_error(kDataSizeSetting,
@@ -314,7 +318,8 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
        "size",
        "",
        "",
-       "Size of the base records with their replicas, such as \"4TB\"; a design's indexes, copies "
+       "Size of the base records with their replicas and overhead, such as \"4TB\"; a design's "
+       "indexes, copies "
        "and timelines come on top. Sets keys.count in kv_store and video, and history.size where "
        "records accumulate.",
        {},
@@ -328,7 +333,8 @@ std::vector<FieldRow> shorthand_setting_descriptions() {
        "Number of shards. Sets nodes to this number x the replication factor. Each shard is a "
        "replica set only if /store/replication/replica_sets is \"dedicated\"."},
       {kLabVnodesSetting, "whole number", "", "",
-       "Sets virtual_nodes of each of ./strategies that has them."}};
+       "Sets virtual_nodes of each of ./strategies that has them."},
+      node_rate_description()};
   for (FieldRow& row : list_all_settings(declare_workload_shorthands)) {
     if (row.meaning.empty()) continue;  // a section
     if (row.default_value == "0") row.default_value.clear();
@@ -459,6 +465,7 @@ std::vector<std::string> expand_shorthands(JsonValue& point, const ConfigFile& c
     expander.read_replicas_of_data_size(*count);
   if (const auto size = take(kDataSizeSetting)) expander.expand_data_size(*size);
   if (const auto count = take(kShardCountSetting)) expander.expand_shard_count(*count);
+  if (const auto rate = take(kNodeRateSetting)) expand_node_rate(expanding, *rate);
   if (const auto count = take(kLabVnodesSetting)) expand_lab_vnodes(expanding, *count);
   for (const char* setting : {kThrottleSetting, kReceiveThrottleSetting}) {
     if (const auto throttle = take(setting))

@@ -14,6 +14,7 @@
 #include "sim/config/value_origin.h"
 #include "sim/products/products.h"
 #include "sim/scenario/stored_space.h"
+#include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
@@ -100,6 +101,12 @@ std::string describe_service_times(const SetupSettings& setup) {
     return "measured statement times are CPU time";
   const std::string database = setup.setting_as_text("/cluster/node/database");
   if (database.empty() || setup.is_swept("/cluster/node/service")) return {};
+  if (const auto& resolution = setup.config().resolution;
+      resolution && value_at(resolution->first.config, kNodeRateSetting) != nullptr) {
+    const std::uint32_t cores = resolution->node_rate_cores;
+    return (cores > 0 ? fmt::format("node_rate at {}, ", format_counted_noun(cores, "core")) : "") +
+           fmt::format("default {} costs of scanned rows and streaming", database);
+  }
   std::vector<std::string> given;
   bool any_default = false;
   for (const ResolvedValue& v : setup.values()) {
@@ -230,6 +237,9 @@ std::string describe_assumed_defaults(const SetupSettings& setup) {
     add_size("/workload/keys/count");
     add_value("/workload/value_size", "{} values");
   }
+  if (const Bytes overhead = setup.scenario().cluster.node.storage.record_overhead;
+      overhead.count > 0 && !setup.is_swept("/cluster/node/database"))
+    add("/cluster/node/record_overhead", text_of(overhead) + " of overhead per record");
   const bool is_size_stated = setup.setting_as_text("/workload/history/size") != "0B";
   for (const AssumedSetting& assumed :
        setup.scenario().system_part<StatedAssumptions>().settings_of_stored_size(is_size_stated))

@@ -3,6 +3,10 @@
 #include <cmath>
 #include <cstdint>
 #include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/scenario/stored_space.h"
 
 namespace shardsim {
 
@@ -29,6 +33,11 @@ struct SizedCluster {
   bool is_estimate{};     ///< of `--quick`; SustainedLoad::nodes is then this size, and no minimum
   double peak_rate{NAN};  ///< in requests/s; NaN unless a varying rate was held at its peak
   SizeLimit limit_kind{};
+  double written_bytes_per_s{NAN};  ///< of the node that writes the most, in any challenge
+  double disk_utilization{NAN};     ///< of the fullest disk's space
+  ResidentPeak resident{};
+  /// The share of each service time in the nodes' CPU time, in the run that sets the `limit`.
+  std::vector<std::pair<std::string, double>> cost_shares{};
 };
 
 }  // namespace shardsim

@@ -1,13 +1,17 @@
 #include "sim/tools/search/sizing.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <map>
 #include <numeric>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
+#include "sim/cluster/work_counters.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/products/products.h"
@@ -52,6 +56,15 @@ SizeTrial judge_size_trial(const LoadOutcome& outcome, double headroom) {
   const ChallengeOutcome* cell = outcome.metrics->challenge();
   return {outcome, outcome.passes(), peak.demand,
           cell == nullptr || outcome.passes() ? outcome.failure : cell->verdict.cell};
+}
+
+std::vector<std::pair<std::string, double>> cost_shares_in(const MetricValues& run) {
+  std::vector<std::pair<std::string, double>> shares;
+  for (const std::string_view cost : kServiceCostNames) {
+    if (const auto share = run.find(fmt::format("{}costs/{}/cpu_fraction", kDemandMetrics, cost)))
+      shares.emplace_back(cost, *share);
+  }
+  return shares;
 }
 
 class ClusterSizer {
@@ -224,7 +237,7 @@ class ClusterSizer {
       if (is_estimate_ && known.has_headroom)
         router_load = std::fmax(router_load, (*known.outcome.metrics)[kRouterCores]);
     }
-    const auto highest = [&](const char* metric) {
+    const auto highest = [&](std::string_view metric) {
       double value = NAN;
       for (const LoadOutcome* run : at_size) value = std::fmax(value, (*run->metrics)[metric]);
       return value;
@@ -235,6 +248,9 @@ class ClusterSizer {
       if (run->space_usage > 0)
         sized.space_utilization = std::fmax(sized.space_utilization, run->space_usage);
     }
+    sized.disk_utilization = highest(description_of(ResourceKind::disk_space).utilization);
+    sized.written_bytes_per_s = highest("/metrics/demand/written_bytes_per_s");
+    if (limit_.outcome.metrics) sized.cost_shares = cost_shares_in(*limit_.outcome.metrics);
     sized.caches = std::fmax(highest(kCacheMachineCount), 0);
     sized.has_searched_caches = caches_ > 0;
     if (cluster.routers.is_on()) {

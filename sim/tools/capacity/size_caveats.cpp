@@ -1,0 +1,175 @@
+#include "sim/tools/capacity/size_caveats.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "sim/config/quantities.h"
+#include "sim/config/readable.h"
+#include "sim/config/text.h"
+#include "sim/config/value_origin.h"
+#include "sim/engine/check.h"
+#include "sim/metrics/resource_kinds.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/config/point_challenges.h"
+#include "sim/tools/scorecard/wording/verdict_limits.h"
+#include "sim/tools/search/cluster_size.h"
+#include "sim/tools/settings/schema_settings.h"
+
+namespace shardsim {
+
+namespace {
+
+std::string fullest_node_line(const SizedCluster& sized) {
+  if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
+  const double used = sized.resident.is_checked ? sized.disk_utilization : sized.space_utilization;
+  return fmt::format("The fullest node stores {}{}", readable_bytes(sized.fullest_node_bytes),
+                     std::isnan(used)
+                         ? "; space was not checked (--set disk=4TB does)"
+                         : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
+                                       std::ceil(100 * used)));
+}
+
+/// Null if the config names no database, or a product that borrows another's costs.
+const Database* named_database_of(const ClusterConfig& cluster) {
+  const Database& database = database_presets()[cluster.node.database];
+  const bool is_own = cluster.product->is_generic()
+                          ? cluster.node.product != nullptr
+                          : database.name == cluster.product->own_database;
+  return is_own ? &database : nullptr;
+}
+
+std::string compaction_reserve_line(const SustainedLoad& design, const ClusterConfig& cluster) {
+  const SizedCluster& sized = design.sized;
+  const Database* database = named_database_of(cluster);
+  if (sized.limit_kind != SizeLimit::space || database == nullptr) return {};
+  const double reserve = database->space.compaction_reserve;
+  if (!(reserve > 0 && sized.disk_utilization > 0)) return {};
+  const std::string advice = fmt::format("the {:g}% of each disk that the {} manual keeps free",
+                                         100 * reserve, database->name);
+  if (sized.disk_utilization <= 1 - reserve) return "Compaction: this size leaves " + advice;
+  const std::uint32_t nodes =
+      round_up_to_whole_shards(sized.nodes * sized.disk_utilization / (1 - reserve),
+                               std::lcm(sized.zones, design.nodes_per_shard));
+  return fmt::format("Compaction: about {} leave {}",
+                     format_cluster_size(nodes, design.nodes_per_shard), advice);
+}
+
+std::string resident_memory_line(const ResidentPeak& peak, const StorageConfig& storage) {
+  if (!(peak.bytes > 0)) return {};
+  const auto memory = static_cast<double>(storage.memory.count);
+  const std::string need =
+      fmt::format("Memory: {} take {} per node", peak.subject, readable_bytes(peak.bytes));
+  if (peak.is_checked) return fmt::format("{}, of {}", need, readable_bytes(memory));
+  if (memory >= peak.bytes) return {};
+  return fmt::format(
+      "{}, {}; sizing checks that if memory and {} are set", need,
+      memory > 0 ? "more than its " + readable_bytes(memory) : std::string{"unchecked"},
+      dotted_name(std::string{peak.setting}));
+}
+
+std::string disk_writes_line(const SizedCluster& sized, const StorageConfig& storage) {
+  constexpr double kMaxUncheckedBytesPerS = 100e6;
+  if (storage.write_bandwidth.count > 0 || (storage.is_in_memory && !storage.has_log) ||
+      !(sized.written_bytes_per_s > kMaxUncheckedBytesPerS))
+    return {};
+  return fmt::format(
+      "Disk writes: up to {}/s per node, unchecked (--set disk.write_bandwidth=500MB/s checks it)",
+      readable_bytes(sized.written_bytes_per_s));
+}
+
+/// Says so if a challenge makes a key larger than any of the stored data is.
+std::string brief_large_key_line(const ConfigFile& config, const SustainedLoad& design) {
+  for (std::size_t i = 0; i < config.points.size(); ++i) {
+    const Point& point = config.points[i];
+    const JsonValue* flash = value_at(point.config, "/workload/keys/flash/0/share");
+    if (flash == nullptr || point.challenge.empty() ||
+        without_challenge(point.values) != design.values)
+      continue;
+    const WorkloadHistory history = build_scenario_workload(config.scenario(i))->history();
+    const double share = parse_real(*flash).value.value_or(0);
+    if (history.popularity.groups.empty() ||
+        share <= 1.001 * history.popularity.groups.front().share_each)
+      continue;
+    return fmt::format(
+        "Large key: \"{0}\" gives one key {1:g}% of the requests, but no extra data; --set "
+        "largest.share={1:g}% makes it last",
+        point.challenge, 100 * share);
+  }
+  return {};
+}
+
+/// The shares of the CPU time whose costs the user has not stated.
+struct DefaultCostShares {
+  double of_preset{};
+  double of_problem{};  ///< that a built-in problem sets
+};
+
+DefaultCostShares default_cost_shares(const SizedCluster& sized, const JsonValue& point_config) {
+  const auto time_of = [&](const std::string& cost) {
+    return value_at(point_config, fmt::format("{}/{}", kServiceTimesSetting, cost));
+  };
+  DefaultCostShares shares;
+  for (const auto& [cost, share] : sized.cost_shares) {
+    const JsonValue* time = time_of(cost);
+    if (time == nullptr && cost == "append") time = time_of("put");
+    if (time == nullptr) {
+      shares.of_preset += share;
+    } else if (origin_of(*time).source == ValueSource::problem) {
+      shares.of_problem += share;
+    }
+  }
+  return shares;
+}
+
+std::string known_error_text(const KnownError& error) {
+  if (error.benchmarks == 0) return "They are untested";
+  const std::string low = fmt::format("{:.2g}x", error.min_ratio);
+  const std::string high = fmt::format("{:.2g}x", error.max_ratio);
+  return fmt::format("In {}, they gave {} the real CPU time",
+                     format_counted_noun(error.benchmarks, "published benchmark"),
+                     low == high ? low : low + " to " + high);
+}
+
+/// Default costs decide a size that the CPU limits if they make most of its CPU time.
+std::string accuracy_line(const SizedCluster& sized, const ClusterConfig& cluster,
+                          const JsonValue& point_config) {
+  const bool is_limited_by_cpu = sized.limit_kind == SizeLimit::cpu ||
+                                 sized.limit == description_of(ResourceKind::core).label();
+  if (!is_limited_by_cpu || has_measured_costs(point_config)) return {};
+  const DefaultCostShares shares = default_cost_shares(sized, point_config);
+  if (shares.of_preset + shares.of_problem <= 0.5) return {};
+  const Database& preset = database_presets()[cluster.node.database];
+  const bool is_borrowed = !cluster.product->is_generic() && named_database_of(cluster) == nullptr;
+  const bool is_of_preset = shares.of_preset > shares.of_problem;
+  return fmt::format(
+      "Accuracy: {} service times decide this size. {}; calibrate with --set node_rate=OPS or "
+      "`shardsim fit FILE --costs`",
+      is_of_preset ? fmt::format("default {}", preset.name) : "assumed",
+      known_error_text(is_of_preset && !is_borrowed ? preset.known_error : KnownError{}));
+}
+
+}  // namespace
+
+std::vector<std::string> size_caveats(const ConfigFile& config, const SustainedLoad& design) {
+  const SizedCluster& sized = design.sized;
+  const auto point = std::ranges::find_if(
+      config.points, [&](const Point& p) { return without_challenge(p.values) == design.values; });
+  SHARDSIM_CHECK(point != config.points.end(), "a sized design is a point of its config");
+  const auto scenario =
+      config.known_scenario(static_cast<std::size_t>(point - config.points.begin()));
+  const ClusterConfig& cluster = scenario->cluster;
+  std::vector<std::string> lines{fullest_node_line(sized),
+                                 compaction_reserve_line(design, cluster),
+                                 resident_memory_line(sized.resident, cluster.node.storage),
+                                 disk_writes_line(sized, cluster.node.storage),
+                                 brief_large_key_line(config, design),
+                                 join_relief_line(design.relief()),
+                                 accuracy_line(sized, cluster, point->config)};
+  std::erase(lines, "");
+  return lines;
+}
+
+}  // namespace shardsim
