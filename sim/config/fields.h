@@ -253,6 +253,10 @@ class Fields : public Objections {
   virtual void field(std::string_view setting_name, std::optional<Duration>& value,
                      std::string_view help_text,
                      Range<Duration> range = {Duration{0}, Duration::max()}) = 0;
+  virtual void optional_size(std::string_view setting_name, std::optional<Bytes>& value,
+                             std::string_view help_text, Range<Bytes> range) {
+    if (value) field(setting_name, *value, help_text, range);
+  }
 
   /// A list of names, `["region0/zone1", 7]`; integers need no quotes.
   virtual void field(std::string_view setting_name, std::vector<std::string>& values,

@@ -187,6 +187,12 @@ class SettingsTreeBuilder final : public Fields {
     field(setting_name, x, help_text, range);
     if (!value) nodes_.back().value.reset();
   }
+  void optional_size(std::string_view setting_name, std::optional<Bytes>& value,
+                     std::string_view help_text, Range<Bytes> range) override {
+    Bytes x = value.value_or(Bytes{0});
+    field(setting_name, x, help_text, range);
+    if (!value) nodes_.back().value.reset();
+  }
   void shares(std::string_view setting_name,
               std::map<std::string, double, std::less<>>& weight_by_name,
               std::span<const Option> allowed_names, std::string_view help_text) override {

@@ -358,6 +358,10 @@ class JsonSettingsReader final : public Fields {
     read_optional(setting_name, value,
                   [&](Duration& x) { field(setting_name, x, help_text, range); });
   }
+  void optional_size(std::string_view setting_name, std::optional<Bytes>& value,
+                     std::string_view help_text, Range<Bytes> range) override {
+    read_optional(setting_name, value, [&](Bytes& x) { field(setting_name, x, help_text, range); });
+  }
   void shares(std::string_view setting_name,
               std::map<std::string, double, std::less<>>& weight_by_name,
               std::span<const Option> allowed_names, std::string_view /*help_text*/) override {
