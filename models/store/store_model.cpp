@@ -212,6 +212,7 @@ std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration dur
   std::ranges::move(store_.mitigations.order_notes(), std::back_inserter(all));
   if (chunk_warning_ && (migrates_data || store_.rebalance.is_periodic()))
     all.push_back(*chunk_warning_);
+  if (const auto idle = idle_planner_warning(store_.rebalance, duration)) all.push_back(*idle);
   if (named_database_ != nullptr) {
     std::ranges::move(borrowed_default_warnings(*named_database_, store_, migrates_data),
                       std::back_inserter(all));

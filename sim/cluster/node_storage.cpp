@@ -136,15 +136,23 @@ void NodeStorage::add_sequential_io(Node::Job& job, Bytes size, bool modifies_da
   if (modifies_data) mark_dirty_for_snapshot();
 }
 
+void NodeStorage::add_sequential_write(Node::Job& job, Bytes size) {
+  if (config_.write_bandwidth.count == 0) return;
+  use_write_bandwidth(size);
+  job.require_log_flush();
+}
+
+void NodeStorage::use_write_bandwidth(Bytes size) {
+  const double ns =
+      1e9 * static_cast<double>(size.count) / static_cast<double>(config_.write_bandwidth.count);
+  writing_until_ = std::max(writing_until_, simulation_.now()) +
+                   scaled_by_slowdown(Duration{round_capped(ns, Durations::kLongest.count())});
+}
+
 void NodeStorage::record_served_write(std::uint64_t record, Bytes size) {
   access_page_cache(record, size, /*is_recent=*/true);
   mark_dirty_for_snapshot();
-  if (config_.write_bandwidth.count > 0) {
-    const double ns =
-        1e9 * static_cast<double>(size.count) / static_cast<double>(config_.write_bandwidth.count);
-    writing_until_ = std::max(writing_until_, simulation_.now()) +
-                     scaled_by_slowdown(Duration{round_capped(ns, Durations::kLongest.count())});
-  }
+  if (config_.write_bandwidth.count > 0) use_write_bandwidth(size);
   if (!config_.compacts) return;
   unmerged_ += size;
   if (unmerged_ < config_.merge_every) return;
@@ -169,6 +177,7 @@ Process NodeStorage::finish_job_io(Node::Job* job) {
     shared_.counters.waited_for_disk += simulation_.now() - since;
   }
   if (done && job->needs_log_flush()) done = co_await wait_until_durable(job->wait_ticket());
+  if (job->is_streaming()) streaming_wait_ += simulation_.now() - since;
   job->finish_storage_wait(done, simulation_.now() - since);
 }
 

@@ -86,9 +86,13 @@ class NodeStorage {
   /// The job sequentially reads migrating data. With `modifies_data`, it also stores or later
   /// deletes that data.
   void add_sequential_io(Node::Job& job, Bytes size, bool modifies_data = false);
+  /// The job stores migrating data, which takes its share of the disk's write bandwidth.
+  void add_sequential_write(Node::Job& job, Bytes size);
 
   /// The CPU time of the compactions that are due.
   Duration compaction_backlog() const { return to_merge_; }
+  /// How long streaming jobs have waited for the disk since the start of the run.
+  Duration streaming_wait() const { return streaming_wait_; }
   bool has_write_ahead_log() const { return config_.has_log; }
   /// Whether a write must wait_until_durable().
   bool delays_writes() const { return config_.delays_writes(); }
@@ -141,6 +145,7 @@ class NodeStorage {
   void wait_for_flush(std::coroutine_handle<> waiting);
   Process run_log_flushes();
   Time draw_flush_end_time();
+  void use_write_bandwidth(Bytes size);
   Task<bool> read_disk(std::uint32_t read_count, bool is_streaming);
   Task<bool> run_background_work(Duration cpu_time, Duration* cpu_time_counter);
   Process run_compaction();
@@ -175,6 +180,7 @@ class NodeStorage {
   Permits disk_slots_;
   std::uint64_t access_count_{};
   Time writing_until_{};  ///< when the disk will have stored the writes so far
+  Duration streaming_wait_{};
 
   Bytes unmerged_{};     ///< bytes written since the last compaction was triggered
   Duration to_merge_{};  ///< compaction backlog, in CPU time

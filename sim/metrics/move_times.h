@@ -5,7 +5,9 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
 // How long joins, leaves and rebuilds take, whether or not they end within the run.
@@ -37,6 +39,28 @@ inline constexpr const char* kJoinMovedShare = "/metrics/rebalance/join/moved_ov
 /// metric.
 std::string binding_throttle_text(const TimedMove& move,
                                   const std::function<double(const std::string&)>& value_of);
+
+/// What sets the times of some moves, in words and without repetition.
+class MoveCauses {
+ public:
+  /// Adds a run's move of this kind, if it has one. `value_of` gives NaN for a missing metric.
+  void add(const TimedMove& move, const std::function<double(const std::string&)>& value_of);
+  void add(const MoveCauses& other);
+  /// "limited by 24MiB/s from a node (throttle); nodes join one at a time (serial_joins)", or
+  /// empty.
+  std::string text() const;
+
+ private:
+  std::vector<std::string> limits_;
+  std::vector<std::string> rules_;
+};
+
+/// A warning for each kind of move that never catches up with new writes.
+std::vector<Problem> endless_move_warnings(
+    const std::function<double(const std::string&)>& value_of);
+
+/// The metrics that the functions above read, with the times.
+std::vector<std::string> move_time_metrics();
 
 /// Emits an object for the longest operation of each kind.
 void describe_move_times(std::span<const RebalanceOperation> operations, Time run_end,

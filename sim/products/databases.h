@@ -47,6 +47,8 @@ struct ProductBehavior {
   bool has_leaders{};                ///< whether the product sends each write to one primary
   bool joins_move_nothing{};         ///< whether /store/rebalance/on_join defaults to "stay"
   bool is_in_memory{};               ///< whether /cluster/node/memory limits the data
+  bool has_serial_joins{};           ///< default of /store/rebalance/serial_joins
+  bool throttles_new_writes{};       ///< default of /store/rebalance/throttle_new_writes
 };
 
 /// A database's write-ahead log timings: the defaults of `cluster.node.log` if that is enabled.

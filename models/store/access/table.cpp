@@ -212,7 +212,7 @@ void Table::accumulate(const Workload& workload, OperationId insert, double byte
   const Bytes overhead = shards_.cluster().config().node.storage.record_overhead;
   const double with_overhead =
       std::fmax(ratio(shards_.record_size().count, (shards_.record_size() - overhead).count), 1);
-  added_bytes_per_s_ = rates[insert.index()] * bytes_per_insert * with_overhead;
+  shards_.added_bytes_per_s_ = rates[insert.index()] * bytes_per_insert * with_overhead;
 }
 
 void Table::report(SystemReport& report) const {
@@ -248,7 +248,7 @@ void Table::report(SystemReport& report) const {
       report.wants_storage ? shards_.storage_bytes() : std::vector<double>{};
   report.storage_bytes.resize(stored.size());
   for (std::size_t i = 0; i < stored.size(); ++i) report.storage_bytes[i] += stored[i];
-  report_growth(stored, added_bytes_per_s_ * replication.replicas, report);
+  report_growth(stored, shards_.added_bytes_per_s_ * replication.replicas, report);
   if (report.wants_storage && report.wants_planned_storage) {
     const std::vector<double> planned =
         shards_.rebalancer().is_migrating() ? shards_.planned_storage_bytes() : stored;

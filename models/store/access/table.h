@@ -288,7 +288,6 @@ class Table : public CountedByCluster {
   std::unique_ptr<PartitionKeySampler> key_sampler_;
   std::uint32_t until_key_sample_{UINT32_MAX};  ///< accesses until the next sample
   std::uint32_t number_;
-  double added_bytes_per_s_{};  ///< without replicas
   KeyScheme key_scheme_;
   ScanTotals scan_totals_{};
   std::uint64_t full_scan_count_{};

@@ -9,6 +9,7 @@
 #include "models/placement/partition_map.h"
 #include "models/rebalancing/planners.h"
 #include "models/rebalancing/plugin_planner.h"
+#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {
@@ -147,6 +148,12 @@ void RebalanceConfig::describe(Fields& settings) {
                  {Duration{0}, Duration{3'600'000'000'000}});
   has_own_throttle |=
       settings.sets("throttle") || settings.sets("receive_throttle") || settings.sets("batch");
+  settings.field("serial_joins", serial_joins,
+                 "Nodes that are added together join one at a time, as in Cassandra. The run "
+                 "streams to all at once, and estimates the join time.");
+  settings.field("throttle_new_writes", throttle_new_writes,
+                 "A new replica also receives its new writes under the throttles until it has "
+                 "caught up, as in Kafka. This affects only the estimated time of a move.");
   settings.choice("senders", senders, kMoveSenderOptions, "Which replica streams data that moves.");
   settings.choice("rebuild_senders", rebuild_senders, kRebuildSenderOptions,
                   "Which replica refills a node that lost its disk.");
@@ -233,6 +240,15 @@ std::optional<Problem> chunk_window_warning(const RebalanceConfig& config,
                              kMaxChunksInFlight, readable_bytes(window / latency_s)),
                  fmt::format("use chunks of more than {}",
                              readable_bytes(bytes_per_s * latency_s / kMaxChunksInFlight))};
+}
+
+std::optional<Problem> idle_planner_warning(const RebalanceConfig& config, Duration duration) {
+  if (!config.is_periodic() || config.interval < duration) return {};
+  return Problem{Problem::Kind::warning, "/store/rebalance/interval",
+                 fmt::format("the planner's first round is due after {}, so it never runs in the "
+                             "{} that are simulated",
+                             text_of(config.interval), text_of(duration)),
+                 fmt::format("set a shorter interval, such as {}", text_of(duration / 10))};
 }
 
 void check_rebalance(const RebalanceConfig& config, const PlacementStrategy& strategy,

@@ -88,6 +88,8 @@ struct RebalanceConfig {
   RebuildSenders rebuild_senders{RebuildSenders::any};
   Duration rebuild_delay{};
   bool instant{};  ///< whether data moves without taking time or resources
+  bool serial_joins{};
+  bool throttle_new_writes{};
 
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);
@@ -105,6 +107,9 @@ struct RebalanceConfig {
 /// throttle and the bandwidth.
 std::optional<Problem> chunk_window_warning(const RebalanceConfig& config,
                                             const ClusterConfig& cluster);
+
+/// A warning if a run of this length ends before the balancer's first round.
+std::optional<Problem> idle_planner_warning(const RebalanceConfig& config, Duration duration);
 
 /// Reports an error in the `store` section if the planner is incompatible with the placement
 /// strategy.

@@ -25,6 +25,11 @@ void apply_product_behavior(const ProductBehavior& product, ReplicationConfig& c
       std::max(config.leader.min_sync_backups, product.min_sync_backups);
 }
 
+void apply_product_behavior(const ProductBehavior& product, RebalanceConfig& config) {
+  config.serial_joins = product.has_serial_joins;
+  config.throttle_new_writes = product.throttles_new_writes;
+}
+
 /// The behavior of the product that printed the shard list; null if it has no preset.
 const ProductBehavior* database_preset_behavior_of(const ShardList& list) {
   const auto preset = std::ranges::find(database_presets(), list.product_name(), &Database::name);
@@ -123,7 +128,10 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
     try {
       replication = product_replication_defaults(*initial_shard_list());
       listed_product_ = database_preset_behavior_of(*initial_shard_list());
-      if (listed_product_ != nullptr) apply_product_behavior(*listed_product_, replication);
+      if (listed_product_ != nullptr) {
+        apply_product_behavior(*listed_product_, replication);
+        apply_product_behavior(*listed_product_, rebalance);
+      }
     } catch (const std::runtime_error&) {
       // an unreadable shard list is reported by validation_errors()
     }
@@ -135,7 +143,10 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
   }
   if (cluster.node.product != named_product_) {
     named_product_ = cluster.node.product;
-    if (named_product_ != nullptr) apply_product_behavior(*named_product_, replication);
+    if (named_product_ != nullptr) {
+      apply_product_behavior(*named_product_, replication);
+      apply_product_behavior(*named_product_, rebalance);
+    }
   }
   describe_key_scheme(key_scheme, settings);
   if (key_scheme.is_composite_key() && placement_strategy().name == "range") {

@@ -28,6 +28,15 @@ ChunkSenders::ChunkSenders(std::span<Rebalancer* const> tables)
     assignments_.insert(assignments_.end(), own.begin(), own.end());
   }
   std::ranges::stable_sort(assignments_, {}, &Assignment::sender);
+  planned_.max_senders = max_concurrent_senders();
+  for (const Assignment& a : assignments_) {
+    const Rebalancer::Flow& flow = a.table->flows_[a.flow];
+    const auto chunks = static_cast<double>(a.chunks);
+    planned_.streams.push_back({.sender = a.sender,
+                                .destination = flow.destination,
+                                .bytes = chunks * static_cast<double>(flow.chunk.count),
+                                .paced_s = chunks * seconds(a.table->chunk_send_interval(flow))});
+  }
   report_activity_begin(simulation(), Activity::migration, this);
 }
 
@@ -59,24 +68,6 @@ double ChunkSenders::estimate_remaining_s(double done) const {
     remaining_s = std::max({remaining_s, sending_s[a.sender], receiving_s[flow.destination]});
   }
   return remaining_s;
-}
-
-ThrottledTime ChunkSenders::throttled_time() const {
-  ThrottledTime longest;
-  for (const bool is_at_receiver : {false, true}) {
-    const Bytes throttle =
-        is_at_receiver ? config_.rebalance.receive_throttle : config_.rebalance.throttle;
-    if (throttle.count == 0) continue;
-    std::map<NodeId, double> seconds_by_node;
-    for (const Assignment& a : assignments_) {
-      const Rebalancer::Flow& flow = a.table->flows_[a.flow];
-      double& own = seconds_by_node[is_at_receiver ? flow.destination : a.sender];
-      own += static_cast<double>(a.chunks) * static_cast<double>(flow.chunk.count) /
-             static_cast<double>(throttle.count);
-      if (own > longest.seconds) longest = {own, throttle, is_at_receiver};
-    }
-  }
-  return longest;
 }
 
 NodeId ChunkSenders::blocking_node() const {

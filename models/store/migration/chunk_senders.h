@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "models/store/migration/move_pace.h"
 #include "models/store/migration/node_streams.h"
 #include "models/store/migration/rebalancer.h"
 #include "sim/engine/join.h"
@@ -33,8 +34,8 @@ class ChunkSenders {
   /// Extrapolates the rate so far, but not beyond the throttles of the node that finishes last.
   /// `done` is the share of the bytes that has moved; above 0.
   double estimate_remaining_s(double done) const;
-  /// For the chunks that have yet to be sent.
-  ThrottledTime throttled_time() const;
+  /// All that the operation had to send at its start.
+  const PlannedStreams& planned() const { return planned_; }
   /// A node that is marked down or behind a network partition, and without which the operation
   /// can't finish; else kNoNode.
   NodeId blocking_node() const;
@@ -61,7 +62,8 @@ class ChunkSenders {
   NodeStreams& streams_;
   const StoreConfig& config_;
   std::vector<Assignment> assignments_;  ///< the unsent chunks of all tables, sorted by sender
-  std::size_t next_assignment_{};        ///< index in assignments_ for the next sender node
+  PlannedStreams planned_;
+  std::size_t next_assignment_{};  ///< index in assignments_ for the next sender node
   std::size_t started_senders_{};
   std::size_t active_senders_{};
   Time started_at_{};

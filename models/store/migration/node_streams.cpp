@@ -31,21 +31,38 @@ Task<char> NodeStreams::wait_for_throttles(NodeId sender, NodeId destination, By
   co_return 'd';
 }
 
-Task<bool> NodeStreams::run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work) {
-  Node& worker = cluster_[node];
+std::uint32_t NodeStreams::max_chunk_jobs(NodeId node) const {
   // A move is no faster on the ample cores of a demand run.
-  const std::uint32_t cores =
-      worker.setup().servers / cluster_.config().node.contention.overprovisioning;
-  Permits& slots = chunk_slots_.try_emplace(node, simulation(), cores).first->second;
+  return cluster_[node].setup().servers / cluster_.config().node.contention.overprovisioning;
+}
+
+NodeStreams::JobCost NodeStreams::measured_job_cost(NodeId node) const {
+  if (node.index() >= nodes_.size() || nodes_[node.index()].job_time == Duration{0}) return {};
+  const State& state = nodes_[node.index()];
+  const NodeStorage* const storage = cluster_[node].storage();
+  const double job_s = seconds(state.job_time);
+  return {.s_per_byte = job_s / max_chunk_jobs(node) / static_cast<double>(state.processed.count),
+          .disk_share = storage == nullptr ? 0 : seconds(storage->streaming_wait()) / job_s};
+}
+
+Task<bool> NodeStreams::run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work,
+                                      bool stores_chunk) {
+  Node& worker = cluster_[node];
+  Permits& slots = chunk_slots_.try_emplace(node, simulation(), max_chunk_jobs(node)).first->second;
   co_await slots.take();
   Node::Job job =
       worker.serve(cluster_.work().charge(kStreamingWork, ServiceCost::stream, cpu_time));
   job.mark_as_streaming();
-  if (NodeStorage* storage = worker.storage()) storage->add_sequential_io(job, size, true);
+  if (NodeStorage* storage = worker.storage()) {
+    storage->add_sequential_io(job, size, true);
+    if (stores_chunk) storage->add_sequential_write(job, size);
+  }
   const bool served = co_await job;
   slots.give_back();
   if (!served) co_return false;
   *work += job.service_time();
+  (*this)[node].processed += size;
+  (*this)[node].job_time += job.queue_time() + job.service_time();
   cluster_.waits().record_migration_work(node, WaitCause::cpu,
                                          job.service_time() / worker.setup().servers);
   co_return true;

@@ -29,6 +29,15 @@ class NodeStreams {
     Time next_receive{};               ///< earliest start of the next chunk that it receives
     Bytes sent{};                      ///< all chunks since the start of the run
     Bytes received{};
+    Bytes processed{};    ///< by its chunk jobs since the start of the run
+    Duration job_time{};  ///< of those jobs, with their waits for a core and the disk
+  };
+
+  /// The measured time that a node's chunk jobs take per byte while they use all cores. Includes
+  /// their waits behind requests.
+  struct JobCost {
+    double s_per_byte{};  ///< 0 before the first job
+    double disk_share{};
   };
 
   /// `on_rebuilt` is called when the last flow of a node's rebuild has finished.
@@ -37,6 +46,7 @@ class NodeStreams {
       : cluster_(cluster), config_(config), on_rebuilt_(std::move(on_rebuilt)) {}
   Simulation& simulation() { return cluster_.simulation(); }
   const RebalanceConfig& config() const { return config_; }
+  const Cluster& cluster() const { return cluster_; }
 
   /// The reference is valid until another node is accessed for the first time.
   State& operator[](NodeId node) {
@@ -72,12 +82,16 @@ class NodeStreams {
   /// Runs the job that reads or applies a chunk on `node`, and adds its CPU time to `work`. Returns
   /// false if the job was not served. At most one chunk per core is in the node's queue or in
   /// service, so that requests do not queue behind chunks.
-  Task<bool> run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work);
+  Task<bool> run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work,
+                           bool stores_chunk = false);
+  JobCost measured_job_cost(NodeId node) const;
   void finish_rebuild_flow(NodeId node) {
     if (--(*this)[node].open_rebuild_flows == 0) on_rebuilt_(node);
   }
 
  private:
+  std::uint32_t max_chunk_jobs(NodeId node) const;
+
   Cluster& cluster_;
   const RebalanceConfig& config_;
   std::function<void(NodeId)> on_rebuilt_;

@@ -463,8 +463,8 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
         co_await send_newer_versions(flow_index, source, sent.newer_at_source, number);
     if (!there) co_return false;
   }
-  if (const bool taken = co_await streams_->run_chunk_job(to, each.draw_sum(kib, at_target.b),
-                                                          flow.chunk, &work_.unplaced);
+  if (const bool taken = co_await streams_->run_chunk_job(
+          to, each.draw_sum(kib, at_target.b), flow.chunk, &work_.unplaced, /*stores_chunk=*/true);
       !taken)
     co_return false;
   if (cluster[to].incarnation() != incarnation || is_canceled(flow)) co_return false;

@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <string>
 #include <utility>
 
 #include "models/store/migration/chunk_senders.h"
 #include "models/store/migration/planning_round.h"
 #include "models/store/shards/shards.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
@@ -159,7 +161,8 @@ Migrations::Plan Migrations::plan_membership_change(const MemberChange& change) 
       .kind = change.replaces           ? MoveKind::rebuild
               : !change.leaving.empty() ? MoveKind::leave
               : !change.joined.empty()  ? MoveKind::join
-                                        : MoveKind::other};
+                                        : MoveKind::other,
+      .joined = change.joined};
   if (!plan.keeps_data_in_place && tables_.front()->balancer().has_planner()) {
     std::ranges::move(PlanningRound{balancers()}.change_membership(next), plan.epochs.begin());
     plan.may_drop_moves =
@@ -196,7 +199,8 @@ Process Migrations::migrate(Plan plan) {
     log_.push_back({.keeps_data_in_place = plan.keeps_data_in_place,
                     .queued = plan.queued,
                     .is_join_or_leave = plan.is_join_or_leave,
-                    .kind = plan.kind});
+                    .kind = plan.kind,
+                    .joined = plan.joined});
     for (std::size_t i = 0; i < tables_.size(); ++i) {
       std::optional<PlannedEpoch>& epoch = plan.epochs[i];
       if (!epoch) continue;
@@ -208,11 +212,10 @@ Process Migrations::migrate(Plan plan) {
       migrating_.push_back(&rebalancer);
       log_part(i, rebalancer);
     }
-    const auto senders = log_[operation].senders = std::make_shared<ChunkSenders>(migrating_);
-    log_[operation].throttled = senders->throttled_time();
+    const auto senders = log_senders(migrating_);
     if (!plan.may_drop_moves) yield_when_stopped(operation);
     co_await senders->run();
-    log_[operation].senders = nullptr;
+    log_end_of_streams(log_[operation]);
     install_epochs(log_[operation]);
     migrating_.clear();
     std::optional<Plan> next = plan_next_queued_change();
@@ -334,12 +337,11 @@ Process Migrations::rebuild_recovered_nodes() {
   if (parts.empty()) co_return;
   ++running_rebuilds_;
   const std::size_t operation = log_.size() - 1;
-  const auto senders = log_[operation].senders = std::make_shared<ChunkSenders>(parts);
-  log_[operation].throttled = senders->throttled_time();
+  const auto senders = log_senders(parts);
   if (config_.rebalance.rebuild_delay > 0s)
     co_await simulation().delay(config_.rebalance.rebuild_delay);
   co_await senders->run();
-  log_[operation].senders = nullptr;
+  log_end_of_streams(log_[operation]);
   for (Rebalancer* part : parts) part->finish_operation();
   --running_rebuilds_;
 }
@@ -361,6 +363,50 @@ void Migrations::log_part(std::size_t table, const Rebalancer& rebalancer) {
   for (const Shards* one : tables_) bytes += bytes_of(one);
   log_.back().parts.push_back({table, &rebalancer, rebalancer.migration_log().size() - 1,
                                bytes_of(tables_[table]) / bytes});
+}
+
+std::shared_ptr<ChunkSenders> Migrations::log_senders(std::span<Rebalancer* const> tables) {
+  LoggedOperation& operation = log_.back();
+  operation.senders = std::make_shared<ChunkSenders>(tables);
+  operation.throttled = throttled_time(operation.senders->planned().streams, config_.rebalance);
+  operation.members_before = tables_.front()->membership().members.size();
+  for (const Shards* table : tables_) operation.written_before.push_back(table->work_.written);
+  return operation.senders;
+}
+
+void Migrations::log_end_of_streams(LoggedOperation& operation) const {
+  // An interrupted operation has not sent what it planned.
+  if (!operation.parts.front().rebalancer->interrupted_) operation.pace = pace_of(operation, 0);
+  operation.senders = nullptr;
+}
+
+double Migrations::write_share_per_s(const LoggedOperation& operation, Duration elapsed) const {
+  double written_per_s = 0;
+  double stored = 0;
+  for (std::size_t i = 0; i < tables_.size(); ++i) {
+    const Shards& table = *tables_[i];
+    stored += table.key_count() * static_cast<double>(table.record_size().count);
+    // A table's growth is free of noise, and counts records at their stored size.
+    const Bytes written = table.work_.written - operation.written_before[i];
+    written_per_s += table.added_bytes_per_s_ > 0
+                         ? table.added_bytes_per_s_
+                         : std::fmax(ratio(written.count, seconds(elapsed)), 0);
+  }
+  return std::fmax(ratio(written_per_s, stored), 0);
+}
+
+MovePace Migrations::pace_of(const LoggedOperation& operation, double remaining_s) const {
+  const RebalanceConfig& config = config_.rebalance;
+  if (operation.kind == MoveKind::other || config.instant) return {};
+  const LoggedPart& part = operation.parts.front();
+  const Duration elapsed =
+      cluster_.simulation().now() - part.rebalancer->migration_log()[part.entry].start;
+  MoveRules rules{.members_before = operation.members_before};
+  if (config.serial_joins && operation.kind == MoveKind::join)
+    rules.serial_joins = operation.joined;
+  if (config.throttle_new_writes) rules.write_share_per_s = write_share_per_s(operation, elapsed);
+  return estimate_pace(operation.senders->planned(), seconds(elapsed) + remaining_s, rules,
+                       *streams_);
 }
 
 bool Migrations::places_later_data_on_new_nodes() const {
@@ -416,13 +462,21 @@ RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const 
   total.queued = operation.queued;
   total.kind = config_.rebalance.instant ? MoveKind::other : operation.kind;
   total.throttled = operation.throttled;
+  total.pace = operation.pace;
   if (operation.senders == nullptr) return total;
   if (const NodeId node = operation.senders->blocking_node(); node != kNoNode) {
     total.stopped_by = node;
-  } else if (total.bytes_moved.count > 0) {
+    return total;
+  }
+  if (total.bytes_moved.count > 0) {
     total.remaining_s = operation.senders->estimate_remaining_s(
         static_cast<double>(total.bytes_moved.count) /
         static_cast<double>(std::max(total.bytes_planned.count, total.bytes_moved.count)));
+  }
+  total.pace = pace_of(operation, total.remaining_s.value_or(total.throttled.seconds));
+  if (const std::optional<double>& time_s = total.pace.time_s; time_s && total.remaining_s) {
+    total.remaining_s = *time_s - seconds(cluster_.simulation().now() - total.start);
+    if (std::isinf(*time_s)) total.remaining_s.reset();
   }
   return total;
 }

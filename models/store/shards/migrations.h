@@ -67,6 +67,7 @@ class Migrations {
     Duration queued{};
     bool is_join_or_leave{};
     MoveKind kind{};
+    std::vector<NodeId> joined{};
   };
   /// A table's part of an operation: an entry of a rebalancer's log.
   struct LoggedPart {
@@ -83,6 +84,10 @@ class Migrations {
     MoveKind kind{};
     std::shared_ptr<ChunkSenders> senders{};  ///< null once the operation has ended
     ThrottledTime throttled{};
+    std::vector<NodeId> joined{};
+    std::size_t members_before{};
+    std::vector<Bytes> written_before{};  ///< by table
+    MovePace pace{};                      ///< set when the operation ends
   };
 
   /// Whether a node is leaving now or in a queued change.
@@ -122,6 +127,13 @@ class Migrations {
 
   /// Logs the newest entry of `rebalancer` as a part of the newest operation.
   void log_part(std::size_t table, const Rebalancer& rebalancer);
+  /// Logs the start of the newest operation's streams, and returns their senders.
+  std::shared_ptr<ChunkSenders> log_senders(std::span<Rebalancer* const> tables);
+  void log_end_of_streams(LoggedOperation& operation) const;
+  /// The share of the stored data that clients have written per second during the operation.
+  double write_share_per_s(const LoggedOperation& operation, Duration elapsed) const;
+  /// `remaining_s` is the time that the running operation's streams still need.
+  MovePace pace_of(const LoggedOperation& operation, double remaining_s) const;
   bool places_later_data_on_new_nodes() const;
   RebalanceOperation total_of(const LoggedOperation& operation) const;
 

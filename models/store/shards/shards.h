@@ -269,6 +269,7 @@ class Shards {
   std::vector<Placement::Piece> ranges_;
   std::uint64_t placement_change_count_{};
   TableWork work_;
+  double added_bytes_per_s_{};  ///< without replicas; see Table::accumulate()
   Versions versions_;
   Rebalancer rebalancer_;
   Balancer balancer_;
