@@ -86,7 +86,10 @@ constinit const Database cassandra_preset{
         {.reads_only_from_quorum = true,
          .source =
              "No row locks: the last write wins. A read contacts only as many replicas as its "
-             "consistency level needs (DataStax's manual, How are read requests accomplished?)."},
+             "consistency level needs (DataStax's manual, How are read requests accomplished?). "
+             "A node can't bootstrap while another does (cassandra.consistent.rangemovement in "
+             "StorageService.java).",
+         .has_serial_joins = true},
     .streams_at_default_throttle = true};
 
 constinit const DatabaseProduct cassandra_product{

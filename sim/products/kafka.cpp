@@ -21,10 +21,13 @@ constinit const Database kafka_preset{
                 .write_kib = {0us, kWithRecord},
                 .stream = {3us, kMoved}},
     .behavior = {.failure_detection = 9s,
-                 .source = "The controller elects new leaders after broker.session.timeout.ms, 9 "
-                           "s by default (KRaftConfigs.java). A new broker gets no existing "
-                           "partitions (Kafka manual, Expanding your cluster).",
+                 .source =
+                     "The controller elects new leaders after broker.session.timeout.ms, 9 "
+                     "s by default (KRaftConfigs.java). A new broker gets no existing "
+                     "partitions (Kafka manual, Expanding your cluster). A reassignment's throttle "
+                     "includes new writes (same manual, Safe usage of throttled replication).",
                  .has_leaders = true,
-                 .joins_move_nothing = true}};
+                 .joins_move_nothing = true,
+                 .throttles_new_writes = true}};
 
 }  // namespace shardsim::product_facts
