@@ -37,7 +37,7 @@ COMMON_CHALLENGES = ["zone outage", "lost disk", "leave", "after leave"]
 LIGHT_UTILIZATION = 0.2
 # The relative difference between two windows, and a floor below which a demand counts as none.
 TOLERANCES = {"cpu": 0.15, "disk": 0.25, "space": 0.01}
-FLOORS = {"cpu": 1e-4, "disk": 2e-4, "space": 1}
+FLOORS = {"cpu": 1e-4, "disk": 5e-5, "space": 1}
 
 
 class Refused(Exception):
