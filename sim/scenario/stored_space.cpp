@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <memory>
+#include <optional>
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/setting_traits.h"
@@ -56,6 +57,46 @@ ResidentPeak resident_peak_of(const ClusterConfig& cluster, const ResidentMemory
   if (resident.bytes_by_node.empty()) return {};
   return {std::ranges::max(resident.bytes_by_node), resident.subject, resident.setting,
           resident.is_stated && cluster.node.storage.memory.count > 0};
+}
+
+/// A warning if the data would fit, but overfills a disk that is small for its node's weight.
+std::optional<Problem> small_disk_warning(const ClusterConfig& cluster,
+                                          const SystemReport& report) {
+  const auto disk_of = [&](std::size_t node) {
+    return static_cast<double>(available_space_of(node, Limit::disk_size, cluster, report).count);
+  };
+  const auto usage_of = [&](std::size_t node) {
+    return report.storage_bytes[node] / disk_of(node);
+  };
+  const auto weight_per_byte = [&](std::size_t node) {
+    return cluster.class_of_node(node).weight.value_or(cluster.node.weight) / disk_of(node);
+  };
+  double stored = 0;
+  double space = 0;
+  std::size_t fullest = 0;
+  std::size_t roomiest = 0;
+  for (std::size_t node = 0; node < report.storage_bytes.size(); ++node) {
+    if (disk_of(node) == 0) return {};
+    stored += report.storage_bytes[node];
+    space += disk_of(node);
+    if (usage_of(node) > usage_of(fullest)) fullest = node;
+    if (weight_per_byte(node) < weight_per_byte(roomiest)) roomiest = node;
+  }
+  if (stored >= space || usage_of(fullest) <= 1 || disk_of(fullest) >= disk_of(roomiest) ||
+      usage_of(fullest) * weight_per_byte(roomiest) / weight_per_byte(fullest) > 1)
+    return {};
+  std::string setting = "/cluster/node/weight";
+  for (std::size_t i = 0; i < cluster.classes.size(); ++i) {
+    if (&cluster.classes[i] == &cluster.class_of_node(fullest))
+      setting = fmt::format("/cluster/classes/{}/weight", i);
+  }
+  return Problem{
+      Problem::Kind::warning, setting,
+      fmt::format("a disk of {} is full while the cluster is {:.0f}% full, since nodes get "
+                  "data by their weight, not by their disks",
+                  readable_bytes(disk_of(fullest)), 100 * stored / space),
+      fmt::format("set this weight to {:.2g}, with a placement that supports weights",
+                  weight_per_byte(roomiest) * disk_of(fullest))};
 }
 
 SystemReport report_at_start(const Scenario& scenario) {
@@ -158,6 +199,7 @@ std::vector<Problem> space_warnings(const Scenario& scenario) {
          fmt::format("state {} to judge and size by it", peak.setting), "",
          Problem::Prediction::lack_of_space});
   }
+  if (const auto small = small_disk_warning(scenario.cluster, report)) warnings.push_back(*small);
   for (const LimitUse& use : space_usage(scenario.cluster, report)) {
     for (const FailedCheck& failed : failed_checks({.limits = {use}})) {
       warnings.push_back({Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space),
