@@ -4,10 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 
 #include "sim/cluster/system_report.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
@@ -110,6 +112,12 @@ void add_move_cause(std::vector<std::string>& causes, const std::string& cause) 
 
 }  // namespace
 
+std::string TimedMove::title() const {
+  std::string text = fmt::format("{} time", name);
+  text[0] = static_cast<char>(std::toupper(text[0]));
+  return text;
+}
+
 void describe_move_times(std::span<const RebalanceOperation> operations, Time run_end,
                          MetricSink& sink) {
   const RebalanceOperation none;
@@ -161,21 +169,41 @@ std::string MoveCauses::text() const {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+bool is_endless_move(const TimedMove& move,
+                     const std::function<double(const std::string&)>& value_of) {
+  return std::isinf(value_of(move.time)) && value_of(move.metric("new_writes/over_move_rate")) >= 1;
+}
+
+std::string move_time_and_causes_text(const TimedMove& move,
+                                      const std::function<double(const std::string&)>& value_of) {
+  const double time_s = value_of(move.time);
+  const bool is_endless = is_endless_move(move, value_of);
+  if (!std::isfinite(time_s) && !is_endless) return {};
+  MoveCauses causes;
+  causes.add(move, value_of);
+  const std::string why = causes.text();
+  const std::string time = is_endless    ? "never ends"
+                           : time_s < 60 ? readable_us(1e6 * time_s)
+                                         : readable_seconds(time_s);
+  return fmt::format("{}{}{}{}",
+                     !is_endless && value_of(move.metric("estimated")) > 0 ? "about " : "", time,
+                     why.empty() ? "" : ", ", why);
+}
+
 std::vector<Problem> endless_move_warnings(
     const std::function<double(const std::string&)>& value_of) {
   std::vector<Problem> warnings;
   for (const TimedMove& move : kTimedMoves) {
-    const double share = value_of(move.metric("new_writes/over_move_rate"));
-    if (!(share >= 1)) continue;
+    if (!is_endless_move(move, value_of)) continue;
     const double new_bytes = value_of(move.metric("new_writes/rate_bytes"));
     const std::string limit = move_limit_text(move, value_of);
     warnings.push_back(
-        {Problem::Kind::warning, "/store/rebalance/throttle",
+        {Problem::Kind::warning, "/store/rebalance/throttle_new_writes",
          fmt::format("the {} never ends: a node must catch up with {:.3g}MB/s of new writes{}{}",
                      move.name, new_bytes / 1e6, limit.empty() ? "" : ", but is limited by ",
                      limit),
          value_of(move.metric("throttle_bytes")) > 0
-             ? "raise the throttle well above that rate"
+             ? "set a throttle well above that rate"
              : "move fewer partitions at a time, or use larger nodes"});
   }
   return warnings;

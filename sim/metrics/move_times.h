@@ -21,6 +21,7 @@ struct TimedMove {
   std::string_view name;
   const char* time;  ///< the metric, in seconds
 
+  std::string title() const;  ///< "Join time"
   std::string metric(std::string_view member) const {
     return "/metrics/rebalance/" + std::string{name} + "/" + std::string{member};
   }
@@ -54,6 +55,15 @@ class MoveCauses {
   std::vector<std::string> limits_;
   std::vector<std::string> rules_;
 };
+
+/// Whether the move never catches up with new writes.
+bool is_endless_move(const TimedMove& move,
+                     const std::function<double(const std::string&)>& value_of);
+
+/// "about 6h 37m, limited by …"; empty if the run has no such move, or a node that is down stops
+/// it.
+std::string move_time_and_causes_text(const TimedMove& move,
+                                      const std::function<double(const std::string&)>& value_of);
 
 /// A warning for each kind of move that never catches up with new writes.
 std::vector<Problem> endless_move_warnings(

@@ -113,10 +113,7 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
   all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kDemandImbalance, kDemandIsCapped,
                          kDemandIsUpperBound});
-  for (const TimedMove& move : kTimedMoves) {
-    for (const char* member : {"time_s", "estimated", "throttle_bytes", "at_receiver"})
-      all.push_back(move.metric(member));
-  }
+  std::ranges::move(move_time_metrics(), std::back_inserter(all));
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));

@@ -13,6 +13,7 @@
 #include "sim/tools/assessment/finding.h"
 #include "sim/tools/assessment/reason.h"
 #include "sim/tools/assessment/scaling.h"
+#include "sim/tools/scorecard/wording/design_measurements.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/summary/ranking_summary.h"
 
@@ -121,6 +122,10 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
   }
   if (std::string caveat = hidden_overload_caveat(ranking, names); !caveat.empty())
     decision.caveats.push_back(std::move(caveat));
+  if (std::ranges::any_of(kTimedMoves, [&](const TimedMove& move) {
+        return std::ranges::count(decision.metrics, move.time) > 0;
+      }))
+    decision.caveats.push_back(move_times_note(ranking));
   if (!options.without_tables)
     decision.scaling = scaling_table(ranking, scaling_of(ranking, names));
   decision.reason = reason_of_finding(ranking, names, finding, options);

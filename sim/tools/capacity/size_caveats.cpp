@@ -168,6 +168,7 @@ std::vector<std::string> size_caveats(const ConfigFile& config, const SustainedL
                                  brief_large_key_line(config, design),
                                  join_relief_line(design.relief()),
                                  accuracy_line(sized, cluster, point->config)};
+  lines.insert(lines.end() - 1, sized.move_times.begin(), sized.move_times.end());
   std::erase(lines, "");
   return lines;
 }

@@ -364,10 +364,9 @@ class RunFormatter {
     if (const double at_risk_s = m_["/metrics/replacement/at_risk_s"]; at_risk_s > 0)
       doc_.value("At risk", "data was under-replicated for " + format_duration(at_risk_s));
     for (const TimedMove& move : kTimedMoves) {
-      const std::string throttle =
-          binding_throttle_text(move, [this](const std::string& metric) { return m_[metric]; });
-      if (!throttle.empty())
-        doc_.value("Throttle", fmt::format("{} limits the {}", throttle, move.name));
+      const std::string text =
+          move_time_and_causes_text(move, [this](const std::string& metric) { return m_[metric]; });
+      if (!text.empty()) doc_.value(move.title(), text);
     }
     if (listed == 0) return;
     const auto path = [](std::size_t i) {

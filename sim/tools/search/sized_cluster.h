@@ -38,6 +38,7 @@ struct SizedCluster {
   ResidentPeak resident{};
   /// The share of each service time in the nodes' CPU time, in the run that sets the `limit`.
   std::vector<std::pair<std::string, double>> cost_shares{};
+  std::vector<std::string> move_times{};  ///< a line for the longest move of each kind
 };
 
 }  // namespace shardsim

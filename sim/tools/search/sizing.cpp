@@ -13,6 +13,7 @@
 
 #include "sim/cluster/work_counters.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/products/products.h"
 #include "sim/tools/scorecard/wording/design_price.h"
@@ -251,6 +252,15 @@ class ClusterSizer {
     sized.disk_utilization = highest(description_of(ResourceKind::disk_space).utilization);
     sized.written_bytes_per_s = highest("/metrics/demand/written_bytes_per_s");
     if (limit_.outcome.metrics) sized.cost_shares = cost_shares_in(*limit_.outcome.metrics);
+    for (const TimedMove& move : kTimedMoves) {
+      const auto longest =
+          std::ranges::find(at_size, highest(move.time),
+                            [&](const LoadOutcome* run) { return (*run->metrics)[move.time]; });
+      if (longest == at_size.end()) continue;
+      const std::string text = move_time_and_causes_text(
+          move, [&](const std::string& metric) { return (*(*longest)->metrics)[metric]; });
+      if (!text.empty()) sized.move_times.push_back(move.title() + ": " + text);
+    }
     sized.caches = std::fmax(highest(kCacheMachineCount), 0);
     sized.has_searched_caches = caches_ > 0;
     if (cluster.routers.is_on()) {

@@ -7,6 +7,7 @@
 
 #include "sim/engine/check.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/move_times.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/resources.h"
 
@@ -123,6 +124,10 @@ MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::strin
     warnings_.push_back({Problem::Kind::warning, unreached.value("setting", ""),
                          "it acted on no request: " + unreached.value("reason", "")});
   }
+  std::ranges::move(endless_move_warnings([this](const std::string& metric) {
+                      return find(metric).value_or(kUnknown);
+                    }),
+                    std::back_inserter(warnings_));
   if (const std::string_view limit = limit_hidden_from_automatic_salts(*this);
       !limit.empty() && json("/metrics/automatic_salts").is_object()) {
     warnings_.push_back({Problem::Kind::warning, "/store/mitigations",

@@ -11,6 +11,7 @@
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/scorecard/wording/design_measurements.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/values/hot_key_metrics.h"
@@ -67,6 +68,10 @@ void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metric
   for (const char* metric : {kMaxUtilization, kMeanUtilization, kDemandImbalance, kHottestKeyShare,
                              kDataMoved, kMaxStoredBytes, kAddedPerDay, kHistoryDays})
     add_if_above(metric, 0);
+  // A single scorecard has the times below its cells.
+  for (const TimedMove& move : kTimedMoves) {
+    if (ranking.scorecards.size() > 1) add_if_above(move.time, 0);
+  }
   for (const MetricName& metric : background_work_metrics()) {
     if (metric.background == Background::lag) add_if_above(metric.pointer, 0);
   }
@@ -115,7 +120,9 @@ TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> 
                                  : format_table_value(metrics[m], value)});
       if (metrics[m] == kPeakDemand && std::isfinite(value))
         grid[2 + m].back().text = demand_text(value, bound_of_demand(*cell.runs, kPeakDemand));
-      if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0)
+      const auto move = std::ranges::find(kTimedMoves, metrics[m], &TimedMove::time);
+      if (move != kTimedMoves.end()) grid[2 + m].back().text = move_time_text(*move, *cell.runs);
+      if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0 && !std::isinf(value))
         grid[2 + m].back().text += " (estimate)";
       if (metrics[m] == kDemandImbalance && is_imbalance_capped(cell.runs->runs[0]->metrics))
         grid[2 + m].back().text += " (capped)";

@@ -16,15 +16,9 @@ namespace shardsim {
 
 namespace {
 
-/// "45s", "31m", "2.5h", "12d"
-std::string move_time_text(double seconds) {
-  if (std::isinf(seconds)) return "stalled";
-  for (const auto& [unit, length] :
-       {std::pair{"d", 86400.0}, {"h", 3600.0}, {"m", 60.0}, {"s", 1.0}}) {
-    if (seconds >= 2 * length)
-      return fmt::format("{:.{}f}{}", seconds / length, seconds < 10 * length ? 1 : 0, unit);
-  }
-  return format_duration(seconds);
+/// Reads the metrics of the point's first seed.
+auto first_run_of(const PointRuns& point) {
+  return [&point](const std::string& metric) { return point.runs[0]->metrics[metric]; };
 }
 
 void add_demand_to_measurement(ScorecardMeasurement& measurement, const std::string& metric,
@@ -52,15 +46,27 @@ ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard
       add_demand_to_measurement(highest, metric, design.cells[c], point);
     for (const TimedMove& move : kTimedMoves) {
       if (metric != move.time) continue;
-      highest.text = move_time_text(value);
-      highest.throttle = binding_throttle_text(
-          move, [&](const std::string& m) { return point.runs[0]->metrics[m]; });
+      highest.text = move_time_text(move, point);
+      highest.throttle = binding_throttle_text(move, first_run_of(point));
+      highest.causes.add(move, first_run_of(point));
     }
   }
   return highest;
 }
 
 }  // namespace
+
+std::string move_time_text(const TimedMove& move, const PointRuns& point) {
+  const double time_s = point.mean(move.time);
+  if (std::isnan(time_s)) return "-";
+  if (std::isinf(time_s)) return is_endless_move(move, first_run_of(point)) ? "never" : "stalled";
+  for (const auto& [unit, length] :
+       {std::pair{"d", 86400.0}, {"h", 3600.0}, {"m", 60.0}, {"s", 1.0}}) {
+    if (time_s >= 2 * length)
+      return fmt::format("{:.{}f}{}", time_s / length, time_s < 10 * length ? 1 : 0, unit);
+  }
+  return format_duration(time_s);
+}
 
 std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Scorecard& card) {
   std::vector<MeasurementRow> rows;
@@ -84,16 +90,38 @@ std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Sc
 
 std::string measurements_legend(const std::vector<MeasurementRow>& rows) {
   std::vector<std::string> parts;
-  std::vector<std::string> throttles;
+  MoveCauses causes;
   for (const MeasurementRow& row : rows) {
     if (row.metric == kP99) parts.emplace_back("p99, imbalance and CPU are under normal load");
     if (std::ranges::count(kTimedMoves, row.metric, &TimedMove::time) > 0)
       append_unique(parts, "times of moves are estimates");
-    for (const ScorecardMeasurement& m : row.designs) append_unique(throttles, m.throttle);
+    for (const ScorecardMeasurement& m : row.designs) causes.add(m.causes);
   }
-  std::erase(throttles, "");
-  return fmt::format("{}{}{}", fmt::join(parts, "; "), throttles.empty() ? "" : ", limited by ",
-                     fmt::join(throttles, " or "));
+  const std::string why = causes.text();
+  return fmt::format("{}{}{}", fmt::join(parts, "; "), why.empty() ? "" : ", ", why);
+}
+
+std::string move_times_note(const Ranking& ranking) {
+  std::vector<std::string> ranges;
+  MoveCauses causes;
+  for (const TimedMove& move : kTimedMoves) {
+    std::vector<const PointRuns*> points;
+    for (const PointRuns& point : ranking.points) {
+      if (!(point.mean(move.time) > 0)) continue;
+      points.push_back(&point);
+      causes.add(move, first_run_of(point));
+    }
+    if (points.empty()) continue;
+    const auto [shortest, longest] =
+        std::ranges::minmax(points, {}, [&](const PointRuns* p) { return p->mean(move.time); });
+    const std::string from = move_time_text(move, *shortest);
+    const std::string to = move_time_text(move, *longest);
+    ranges.push_back(fmt::format("{} {}", move.name, from == to ? to : from + " to " + to));
+  }
+  if (ranges.empty()) return {};
+  const std::string why = causes.text();
+  return fmt::format("Times of moves: {}{}{}", fmt::join(ranges, ", "), why.empty() ? "" : "; ",
+                     why);
 }
 
 }  // namespace shardsim

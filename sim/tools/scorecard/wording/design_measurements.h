@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/metrics/move_times.h"
 #include "sim/tools/ranking/ranking.h"
 
 // What a scorecard shows of each design below its cells.
@@ -16,6 +17,7 @@ struct ScorecardMeasurement {
   std::string throttle{};  ///< that limits a move, if any
   /// Set where saturation caps `value`: the same measure of the demand, which `text` then shows.
   double demand{kUnknown};
+  MoveCauses causes{};  ///< of a move's time
 };
 
 struct MeasurementRow {
@@ -28,7 +30,13 @@ struct MeasurementRow {
 /// rebuild in any challenge. Rows without a value are left out.
 std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Scorecard& card);
 
-/// Says where these values are from, and which throttles bind.
+/// Says where these values are from, and what sets the times of moves.
 std::string measurements_legend(const std::vector<MeasurementRow>& rows);
+
+/// "45s", "31m", "2.5h", "12d", "stalled" or "never".
+std::string move_time_text(const TimedMove& move, const PointRuns& point);
+
+/// The range of each kind of move's time over all points, and what sets them; empty without moves.
+std::string move_times_note(const Ranking& ranking);
 
 }  // namespace shardsim

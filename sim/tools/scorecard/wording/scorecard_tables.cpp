@@ -323,6 +323,7 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
     doc.blank_line().note(
         "Cells: demand on the busiest resource in the design's worst challenge, or why it "
         "fails; --verbose has each scorecard and verdict");
+    doc.note(move_times_note(ranking));
   } else {
     doc.append(scorecard_legend(ranking, folded))
         .note(measurements_legend(design_measurements(ranking, ranking.scorecards[0])));
