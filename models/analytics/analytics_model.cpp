@@ -30,7 +30,10 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
  public:
   using ModelByRows::ModelByRows;
 
-  RecordUnit record_unit() const override { return {.name = "event", .is_appended = true}; }
+  RecordUnit record_unit() const override {
+    return {
+        .name = "event", .is_appended = true, .further_write_setting = "/analytics/batched_append"};
+  }
   std::vector<std::string> deciding_settings() const override {
     return {fmt::format("analytics.partitions={}", config_.partitions),
             "analytics.pane=" + text_of(config_.pane),

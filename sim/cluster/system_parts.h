@@ -145,6 +145,8 @@ struct RecordUnit {
   /// `multi_put`.
   Bytes size_in_value{};
   bool is_appended{};  ///< whether writes cost `append` instead of `put`
+  /// The JSON pointer of a setting that replaces `multi_put`; empty if there is none.
+  std::string_view further_write_setting{};
 };
 
 /// For a system whose operations are not charged like those of a key-value store; `fit` uses it.
