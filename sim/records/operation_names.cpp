@@ -39,13 +39,14 @@ struct VerbList {
 };
 constexpr VerbList kVerbLists[] = {
     {OperationEffect::read, false,
-     " get gets read select head scan lookup find fetch search list show browse exist ping "},
+     " get gets read select head scan lookup find fetch search list show browse exist ping "
+     "multiget "},
     {OperationEffect::insert, false,
      " insert create add append write send publish place submit register ingest push "},
     {OperationEffect::update, false,
      " update put set patch upsert replace merge edit modify change delete del remove unlink "
      "cancel mark save prepend incr decr cas expire rename move accept complete finish close "
-     "approve reject confirm assign capture refund "},
+     "approve reject confirm assign capture refund mput multiput multiset "},
     {OperationEffect::read, true, " view query load range history report count check track "},
     {OperationEffect::insert, true, " post upload new "},
 };
