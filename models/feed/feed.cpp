@@ -101,7 +101,7 @@ Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput
       tweets_(add_table(kTweetsTable, layout_, input.workload.mean_value_size(), layout_.scheme())),
       timelines_(add_table(
           kTimelinesTable, users_,
-          size_of_mean_entries(mean_timeline_entries(config, graph_, rule_, layout_.count())),
+          config.size_of_timeline(mean_timeline_entries(config, graph_, rule_, layout_.count())),
           KeyScheme::partition_by_whole_key())),
       follows_(add_table(kFollowsTable, users_, size_of_mean_entries(mean_graph_entries(graph_)),
                          KeyScheme::partition_by_whole_key())),
@@ -115,7 +115,7 @@ Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput
   if (watched_)
     counts_.record_watched_user_degrees(graph_.followers(*watched_), graph_.followed(*watched_));
   // Requests read only the first page of a timeline and of an author's tweets.
-  set_working_set(timelines_, std::fmin(ratio(FeedConfig::timeline_entries_size(config.page).count,
+  set_working_set(timelines_, std::fmin(ratio(config.size_of_timeline(config.page).count,
                                               timelines_.shards().record_size().count),
                                         1));
   set_working_set(follows_, 0);

@@ -45,8 +45,12 @@ void FeedConfig::describe(Fields& settings) {
       "TTL of each node's cache of tweets and latest user pages (8,192 entries). With a cache, "
       "any node serves these reads. 0: no cache.");
   settings.field("page", page, "Tweets per timeline page.", {1, 1'000});
-  settings.field("timeline_length", timeline_length,
-                 "Maximum entries that a home timeline stores, at 20 bytes each.", {1, 1'000'000});
+  settings.field("timeline_length", timeline_length, "Maximum entries that a home timeline stores.",
+                 {1, 1'000'000});
+  settings.field("entry_size", entry_size,
+                 "Size of an entry in a home timeline, with the database's overhead. The default "
+                 "holds the ids of a tweet and its author, and flags.",
+                 {Bytes{1}, Bytes{1'000'000}});
   settings.field("retention", retention,
                  "The run begins with the tweets of this period, at the normal rate of `post`. "
                  "Unset: one page per user, or /workload/data_size.",

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -62,8 +63,12 @@ struct FeedConfig {
   } watch{};
   std::optional<Duration> retention{};
   std::uint32_t timeline_length{kTimelineLength};
+  Bytes entry_size{kEntry};  ///< in a home timeline
 
-  /// The size of an entry in a home timeline: the ids of a tweet and its author, and flags.
+  Bytes size_of_timeline(double entry_count) const {
+    return Bytes{std::llround(entry_count * static_cast<double>(entry_size.count))};
+  }
+  /// Two ids and flags: an edge of the graph, and by default an entry in a home timeline.
   static constexpr std::int64_t kEntry = 20;
   static Bytes timeline_entries_size(std::uint64_t entry_count) {
     return Bytes{kEntry * static_cast<std::int64_t>(entry_count)};

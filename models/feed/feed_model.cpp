@@ -72,12 +72,13 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
     const UserKeys users{graph.users(), 0};
     const TweetLayout tweets{config_, users, std::move(history)};
     const auto size = static_cast<double>(workload.mean_value_size().count);
-    const double entries =
-        mean_graph_entries(graph) +
-        mean_timeline_entries(config_, graph, {config_, graph, workload}, tweets.count());
+    const double bytes_per_user =
+        mean_graph_entries(graph) * FeedConfig::kEntry +
+        mean_timeline_entries(config_, graph, {config_, graph, workload}, tweets.count()) *
+            static_cast<double>(config_.entry_size.count);
     return PartitionKeyExtremes{
         .largest_bytes = size * tweets.largest_partition(),
-        .table_bytes = size * tweets.count() + users.count() * entries * FeedConfig::kEntry};
+        .table_bytes = size * tweets.count() + users.count() * bytes_per_user};
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return FeedConfig::candidate_mitigations();
@@ -102,8 +103,8 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
     const Duration page =
         service.multi_scan.mean() +
         config_.page * (service.scan_row.mean() + service.read_time_for_size(value_size));
-    const Duration entry = service.multi_put.mean() +
-                           service.write_time_for_size(FeedConfig::timeline_entries_size(1));
+    const Duration entry =
+        service.multi_put.mean() + service.write_time_for_size(config_.entry_size);
     if (entry <= Duration{0}) return {};
     const double writes = seconds(page) / seconds(entry);
     return fmt::format("reading a page costs {:.{}f} timeline writes", writes, writes < 10 ? 1 : 0);

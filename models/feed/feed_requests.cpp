@@ -178,7 +178,7 @@ Process Feed::run_fan_out_worker(PostToDeliver* post, Join<char>::Branch done) {
     }
     AudiencePart& to = post->remaining.back();
     const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
-    const Write write{&timelines_, to.key, FeedConfig::timeline_entries_size(n),
+    const Write write{&timelines_, to.key, config_.size_of_timeline(n),
                       static_cast<std::uint16_t>(n)};
     to.followers -= n;
     if (to.followers == 0) post->remaining.pop_back();
@@ -212,7 +212,7 @@ Task<Reply> Feed::write_follow_edge(CoordinatedRequest coordinated, bool purge_t
   const std::array<Write, 3> writes{
       {{&follows_, users_.key_of_user(user), FeedConfig::timeline_entries_size(1)},
        {&follows_, users_.key_of_user(other), FeedConfig::timeline_entries_size(1)},
-       {&timelines_, users_.key_of_user(user), FeedConfig::timeline_entries_size(1)}}};
+       {&timelines_, users_.key_of_user(user), config_.entry_size}}};
   const Reply written =
       co_await put_all(coordinated, std::span{writes}.first(purge_timeline ? 3 : 2));
   if (written.is_success()) invalidate_pages(timelines_, users_.key_of_user(user), r);
@@ -226,7 +226,7 @@ Task<Reply> Feed::read_home_timeline(CoordinatedRequest coordinated) {
   Reply timeline{.failure = Failure::none, .partitions_touched = 0};
   if (config_.fan_out != FanOut::read) {
     timeline = co_await timelines_.get(coordinated, users_.key_of_user(reader),
-                                       FeedConfig::timeline_entries_size(config_.page));
+                                       config_.size_of_timeline(config_.page));
     if (!timeline.is_success()) co_return timeline;
   }
   const std::uint64_t newest = plan_home_timeline_fetch(reader, coordinated.coordinator);
