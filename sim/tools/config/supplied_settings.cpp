@@ -48,7 +48,8 @@ void append_facts_of_product(const JsonValue& config, const DatabaseProduct& pro
     return std::ranges::count(product.facts, setting, &ProductFact::setting) > 0;
   };
   for (const ProductFact& fact : product.facts) {
-    if ((is_within(fact.setting, "/store/rebalance") && fact.setting != kReceiveThrottleSetting) ||
+    if (fact.setting == "/cluster/node/database" ||
+        (is_within(fact.setting, "/store/rebalance") && fact.setting != kReceiveThrottleSetting) ||
         (is_within(fact.setting, "/store/replication") && !fact.setting.ends_with("/replicas")))
       supplied.push_back({std::string{fact.setting}, "/product"});
   }
