@@ -15,6 +15,7 @@
 #include "workloads/profiles.h"
 #include "workloads/rate_profile.h"
 #include "workloads/trace.h"
+#include "workloads/write_batches.h"
 
 namespace shardsim {
 
@@ -41,10 +42,12 @@ class BuiltInWorkloadFactory final : public WorkloadFactory, public DeclaredTime
   }
   Rate configured_rate(Duration run_duration) const override {
     const bool is_in_file = has_trace_ || !config_.arrivals.steps.file.empty();
-    return is_in_file ? Rate{0}
-                      : mean_rate(is_at_peak_ ? held_at_peak(config_.arrivals) : config_.arrivals,
-                                  run_duration);
+    if (is_in_file) return Rate{0};
+    const Rate stated =
+        mean_rate(is_at_peak_ ? held_at_peak(config_.arrivals) : config_.arrivals, run_duration);
+    return Rate{stated.per_second * requests_per_arrival_};
   }
+  double requests_per_arrival() const override { return requests_per_arrival_; }
   void add_time_scales(TimeScales& scales) const override;
 
  private:
@@ -79,6 +82,7 @@ class BuiltInWorkloadFactory final : public WorkloadFactory, public DeclaredTime
   std::size_t profile_{};
   bool initialized_{};
   GeneratedConfig config_{};
+  double requests_per_arrival_{1};
   bool is_at_peak_{};
   bool has_trace_{};
   TraceConfig trace_{};
@@ -149,6 +153,14 @@ void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operatio
   if (has_trace_) {
     settings.supplies("trace", "/workload/history");
     settings.without_effect("history", "a trace has no requests before its first (./trace)");
+  }
+
+  requests_per_arrival_ = workloads::requests_per_arrival(config_.mix, operations);
+  if (has_trace_ &&
+      std::ranges::any_of(operations, [](const auto& o) { return o.records_per_request > 1; })) {
+    settings.objection("trace",
+                       "each row of a trace is one request, so it can't be batched; remove the "
+                       "system's \"write_batch\"");
   }
 
   report_supplied_settings(settings);
@@ -374,7 +386,7 @@ std::unique_ptr<Workload> BuiltInWorkloadFactory::build(const WorkloadInput& inp
                                                kMaxBursts * 1e-3)));
     }
   }
-  return std::make_unique<GeneratedWorkload>(config, input);
+  return std::make_unique<GeneratedWorkload>(in_requests(config, input.operations), input);
 }
 
 }  // namespace

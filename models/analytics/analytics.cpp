@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -90,10 +91,17 @@ const SystemKind analytics{
         .compare =
             R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"}};
 
+std::span<const Operation> Analytics::operations_for(const AnalyticsConfig& config) {
+  static const std::vector<Operation> batched = with_batched_writes(kAnalyticsOperations);
+  return config.write_batch > 1 ? batched : analytics.operations;
+}
+
 Analytics::Analytics(const StoreConfig& store, const AnalyticsConfig& config,
                      const SystemInput& input)
-    : ServiceByRows(input, store, analytics.operations),
+    : ServiceByRows(input, store, operations_for(config)),
       config_(config),
+      clients_(input.workload),
+      limits_capacity_(store.mitigations.limits_capacity()),
       adapted_at_(kStart + std::max(store.mitigations.max_adaptation_time(),
                                     config.detects_heavy_clients()
                                         ? EventPartitioner::kHeavyClientInterval
@@ -101,8 +109,8 @@ Analytics::Analytics(const StoreConfig& store, const AnalyticsConfig& config,
       log_(config.partitions),
       stored_log_(input, config, log_, store.mitigations),
       clients_at_start_(input.workload, by_client_),
-      events_(add_table(kEventsTable, stored_log_, input.workload.mean_value_size(), log_.scheme(),
-                        true)),
+      events_(add_table(kEventsTable, stored_log_,
+                        config.stored_size(input.workload.mean_value_size()), log_.scheme(), true)),
       dashboards_(add_table(kDashboardsTable, clients_at_start_, AnalyticsConfig::kCount,
                             by_client_.scheme())),
       source_(config, input.seed),
@@ -111,8 +119,14 @@ Analytics::Analytics(const StoreConfig& store, const AnalyticsConfig& config,
       consumer_context_(config, cluster_, *this, counts_, input.workload.mean_value_size(),
                         input.seed) {
   consumer_context_.event_operation = operation_named("event");
-  events_.accumulate(input.workload, operation_named("event"),
-                     static_cast<double>(input.workload.mean_value_size().count));
+  events_.accumulate(
+      input.workload, operation_named("event"),
+      static_cast<double>(config.stored_size(input.workload.mean_value_size()).count) *
+          config.write_batch);
+  if (ServiceConfig& costs = events_.shards().service_times();
+      config.write_batch > 1 && config.batched_append < costs.put.mean())
+    costs.multi_put =
+        Durations{Distribution::constant(static_cast<double>(config.batched_append.count()))};
   if (TableMitigations* const mitigations = events_.mitigations()) {
     mitigations->set_log_partitioner([this](const Key& key, std::uint32_t salt) {
       return log_.log_record_key(partitioner_.first_partition_of(key, salt), 0);
@@ -154,11 +168,16 @@ void Analytics::prefetch(const Request& request, PrefetchStage when) {
 }
 
 NodeId Analytics::serve(const Attempt& attempt, Join<Reply>::Branch client) {
-  if (is_event_write(attempt.request)) {
+  if (!is_event_write(attempt.request)) return Service::serve(attempt, std::move(client));
+  for (std::uint32_t i = 0; i < config_.write_batch; ++i) {
+    Attempt of_event = attempt;
+    of_event.request = event_of_write(attempt.request, i);
     if (attempt.number == 0) {
-      client_slo_.count_sent_event(attempt.request.key);
+      client_slo_.count_sent_event(of_event.request.key);
+      // The sender partitions all events, even if the write never reaches a node.
+      if (config_.write_batch > 1) log_key_of(of_event.request);
     } else {
-      retry_on_next_partition(attempt);
+      retry_on_next_partition(of_event);
     }
   }
   return Service::serve(attempt, std::move(client));
@@ -210,7 +229,7 @@ void Analytics::describe_metrics(MetricSink& sink) const {
 }
 
 std::vector<HeldCopy> Analytics::copies_of(const Request& request) const {
-  const SentEventsByRequest::Sent sent = sent_.find_event_of_request(request.id);
+  const SentEventsByRequest::Sent sent = sent_.find_event_of_request(event_of_write(request, 0).id);
   return events_.shards().replica_versions_of(
       sent.partition == SentEventsByRequest::kNoPartition
           ? log_.log_record_key(random_log_partition(request), UINT32_MAX)

@@ -20,6 +20,24 @@ void AnalyticsConfig::describe(Fields& settings) {
   describe_aggregation_settings(settings);
   describe_event_settings(settings);
   describe_query_settings(settings);
+  describe_ingestion_settings(settings);
+}
+
+void AnalyticsConfig::describe_ingestion_settings(Fields& settings) {
+  settings.role(SettingRole::workload, {"write_batch"});
+  settings.field("write_batch", write_batch,
+                 "Events per write. Rates and the mix count events, so the events and queries per "
+                 "second stay the same. If one event fails, the write fails, and a retry repeats "
+                 "all of it.",
+                 {1, 50'000});
+  settings.field("batched_append", batched_append,
+                 "CPU time of each further event of a write at one replica; at most that of the "
+                 "first, /cluster/node/service/append.",
+                 {Duration{0}, std::chrono::seconds{1}});
+  settings.field("compression", compression,
+                 "Compression ratio of stored events. ClickHouse stored page events of 198 bytes "
+                 "in 40.",
+                 {1, 1000});
 }
 
 void AnalyticsConfig::describe_partition_settings(Fields& settings) {
@@ -181,6 +199,8 @@ void AnalyticsConfig::report_unused_settings(Objections& problems) const {
   }
   if (distinct == Distinct::none)
     problems.without_effect("users", "distinct users are not counted (./distinct)");
+  if (write_batch == 1)
+    problems.without_effect("batched_append", "each write has one event (./write_batch)");
   if (late_share == 0) problems.without_effect("late_by", "no event is late (./late_share)");
 }
 

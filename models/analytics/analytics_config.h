@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -90,6 +92,10 @@ struct AnalyticsConfig {
   std::uint32_t batch_events{100'000};
   std::uint32_t batch_groups{1'000};
   std::optional<Duration> retention{};  ///< how long the log keeps an event; unset: forever
+  std::uint32_t write_batch{1};
+  /// Kafka's cost of a batched record; see kAppend. ClickHouse 18.16 took 1.4 to 5.9 µs.
+  Duration batched_append{std::chrono::microseconds{3}};
+  double compression{1};
 
   static constexpr Bytes kCount{16};  ///< size in bytes of one aggregated row: a key and its count
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
@@ -98,6 +104,11 @@ struct AnalyticsConfig {
   /// events.
   static constexpr double kMaxComplete = 0.999;
 
+  /// The size of an event in the log; at least one byte.
+  Bytes stored_size(Bytes event_size) const {
+    return Bytes{std::max<std::int64_t>(
+        std::llround(static_cast<double>(event_size.count) / compression), 1)};
+  }
   bool is_partitioned_by_time() const {
     return partition_by == EventsBy::time || partition_by == EventsBy::client_and_time;
   }
@@ -148,6 +159,7 @@ struct AnalyticsConfig {
   void describe_aggregation_settings(Fields& settings);
   void describe_event_settings(Fields& settings);
   void describe_query_settings(Fields& settings);
+  void describe_ingestion_settings(Fields& settings);
   void report_unused_settings(Objections& problems) const;
   void validate_sliding_window(Objections& problems) const;
 

@@ -12,6 +12,7 @@
 #include "models/store/config/store_guarantees.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
+#include "models/systems.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
@@ -53,6 +54,22 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
     config_.set_cluster(cluster);
     has_own_log_placement_ |= settings.sets("log_placement");
     settings.add(config_);
+    if (config_.write_batch > 1 && operations_.empty())
+      operations_ = with_batched_writes(analytics.operations, config_.write_batch);
+  }
+  std::span<const Operation> configured_operations() const override { return operations_; }
+  std::vector<std::string> derived_assumptions(std::uint64_t /*clients*/) const override {
+    return {write_batch_text(config_.write_batch, "events")};
+  }
+  UsualBatch usual_batch() const override {
+    // The least that ClickHouse recommends
+    // (clickhouse.com/docs/best-practices/selecting-an-insert-strategy).
+    if (config_.write_batch > 1) return {};
+    return {"/analytics/write_batch", 1000};
+  }
+  std::vector<AssumedSetting> settings_of_stored_size(bool is_size_stated) const override {
+    if (is_size_stated || !config_.retention) return {};
+    return {{"/analytics/compression", "uncompressed events"}};
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
     return AnalyticsConfig::candidate_mitigations(cluster);
@@ -78,6 +95,7 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
 
   SettingTraits setting_traits() const override {
     return {.terms = {{"/analytics/partition_by", "w_choices", "W-Choices"}},
+            .inputs_of_assumptions = {"/analytics/write_batch"},
             .stores_by_arrival_rate = true,
             .has_own_stored_sizes = true};
   }
@@ -106,7 +124,8 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
     SystemSize all = StoreModel::size(cluster, workload, duration);
-    const double rate = workload.mean_rate().per_second * workload.operation_shares().front();
+    const double rate =
+        workload.mean_rate().per_second * workload.operation_shares().front() * config_.write_batch;
     all.log_records = rate * seconds(duration);
     // Simulator memory to record an event's partition.
     constexpr double kBytesPerEvent = 16;
@@ -135,6 +154,7 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
 
  private:
   bool has_own_log_placement_{};
+  std::vector<Operation> operations_;  ///< empty for unbatched writes
 };
 
 }  // namespace
@@ -144,6 +164,7 @@ std::unique_ptr<SystemModel> make_analytics_model(const SystemContext& context) 
 }
 
 CapacityUse capacity_of_event(const AnalyticsConfig& config, CapacityUse use) {
+  use.accesses = config.write_batch;
   use.by_workload_key = config.partition_by == EventsBy::client && config.salts == 1;
   return use;
 }

@@ -20,14 +20,41 @@ Route Analytics::route_to_any_node(const Request& request) {
 
 // Event ingestion.
 
+Request Analytics::event_of_write(const Request& write, std::uint32_t index) const {
+  if (config_.write_batch == 1) return write;
+  Request event = write;
+  // The upper half of an id numbers a closed-loop client.
+  const std::uint64_t number = static_cast<std::uint32_t>(write.id.value);
+  event.id = RequestId{write.id.value - number + number * config_.write_batch + index};
+  if (index > 0) event.key = clients_.further_key(write, index);
+  event.system_payload() = event.key;
+  return event;
+}
+
 Task<Reply> Analytics::write_event(CoordinatedRequest coordinated) {
+  if (config_.write_batch > 1) {
+    return put_in_one_batch(events_, config_.write_batch, [this, coordinated](std::uint32_t i) {
+      return write_event_of_batch(coordinated, event_of_write(coordinated.request(), i));
+    });
+  }
   const Request& r = coordinated.request();
   client_slo_.prefetch(r.key);
   return events_.put(coordinated, coordinated.route->key, r.value_size);
 }
 
+Task<Reply> Analytics::write_event_of_batch(CoordinatedRequest coordinated, Request event) {
+  const Key log_key = log_key_of(event);
+  const Reply written = co_await events_.put(coordinated, log_key, event.value_size);
+  if (written.is_success()) record_stored_event(event, log_key);
+  co_return written;
+}
+
 void Analytics::append_write_of_event(const Request& request, std::vector<Write>& writes) const {
-  writes.push_back({&events_, request.key, request.value_size});
+  // Several writes would be admitted together and by these keys, but each event is throttled in
+  // its log partition.
+  const std::uint32_t events = limits_capacity_ ? 1 : config_.write_batch;
+  for (std::uint32_t i = 0; i < events; ++i)
+    writes.push_back({&events_, event_of_write(request, i).key, request.value_size});
 }
 
 Key Analytics::log_key_of(const Request& request) {
@@ -78,21 +105,25 @@ void Analytics::retry_on_next_partition(const Attempt& attempt) {
 
 void Analytics::performed(const CoordinatedRequest& coordinated, const Reply& written) {
   const Request& r = coordinated.request();
-  if (!is_event_write(r) || !written.is_success()) return;
+  if (is_event_write(r) && written.is_success() && config_.write_batch == 1)
+    record_stored_event(r, coordinated.route->key);
+}
+
+void Analytics::record_stored_event(const Request& event_request, const Key& log_key) {
   // Deduplicate: after a lost reply the client resends an event that the log already has.
-  if (SentEventsByRequest::Sent& sent = sent_[r.id]; !sent.stored) {
-    const PageEvent event = source_.page_event_of(r);
-    const std::uint32_t partition = LogPartitions::partition_of(coordinated.route->key);
-    // The reply may belong to an earlier attempt, which wrote to a different partition than the
-    // latest one.
-    sent = {.partition = partition & SentEventsByRequest::kNoPartition,
-            .stored = 1,
-            .number = LogPartitions::record_of(coordinated.route->key)};
-    if (simulation().now() - r.intended_start <= config_.prompt)
-      client_slo_.count_event_stored_in_time(event.client);
-    hand_event_to_consumer(event, partition);
-    if (CachedPages* pages = events_.cached_pages()) pages->log_change(event.client.hash);
-  }
+  SentEventsByRequest::Sent& sent = sent_[event_request.id];
+  if (sent.stored) return;
+  const PageEvent event = source_.page_event_of(event_request);
+  const std::uint32_t partition = LogPartitions::partition_of(log_key);
+  // The reply may belong to an earlier attempt, which wrote to a different partition than the
+  // latest one.
+  sent = {.partition = partition & SentEventsByRequest::kNoPartition,
+          .stored = 1,
+          .number = LogPartitions::record_of(log_key)};
+  if (simulation().now() - event_request.intended_start <= config_.prompt)
+    client_slo_.count_event_stored_in_time(event.client);
+  hand_event_to_consumer(event, partition);
+  if (CachedPages* pages = events_.cached_pages()) pages->log_change(event.client.hash);
 }
 
 void Analytics::hand_event_to_consumer(const PageEvent& event, std::uint32_t partition) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
  public:
   using Row = OperationRow<Analytics, AnalyticsConfig, void (AnalyticsWorkload::*)(Request&) const>;
   static const Row kOperations[];
+  /// Without Operation::records_per_request, which only the workload needs.
+  static std::span<const Operation> operations_for(const AnalyticsConfig& config);
 
   Analytics(const StoreConfig& store, const AnalyticsConfig& config, const SystemInput& input);
 
@@ -48,14 +51,20 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
 
   // Request routing.
 
-  Route route_event(const Request& request) { return route_to_log_partition(log_key_of(request)); }
+  Route route_event(const Request& request) {
+    return route_to_log_partition(log_key_of(event_of_write(request, 0)));
+  }
   Route route_dashboard(const Request& request);
   /// Routes a scatter-gather request to a random log partition, since any node may coordinate it.
   Route route_to_any_node(const Request& request);
 
   // Event ingestion.
 
+  /// An event of a write, as a request of its own. The events of a run have consecutive ids.
+  Request event_of_write(const Request& write, std::uint32_t index) const;
   Task<Reply> write_event(CoordinatedRequest coordinated);
+  /// Consumers get the event once its own replicas have it, even if the rest of the write fails.
+  Task<Reply> write_event_of_batch(CoordinatedRequest coordinated, Request event);
 
   /// Names the client instead of the log key, which only sending the event assigns.
   void append_write_of_event(const Request& request, std::vector<Write>& writes) const;
@@ -75,6 +84,7 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
   /// Redirects a retry to the next of the event's candidate partitions.
   void retry_on_next_partition(const Attempt& attempt);
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override;
+  void record_stored_event(const Request& event_request, const Key& log_key);
   void hand_event_to_consumer(const PageEvent& event, std::uint32_t partition);
   void drop_consumed_log_entries();
 
@@ -106,6 +116,8 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
   Task<Reply> scan_time_range(CoordinatedRequest coordinated);
 
   const AnalyticsConfig& config_;
+  const Workload& clients_;
+  bool limits_capacity_;
   Time adapted_at_;  ///< when heavy clients and hot keys are first detected
   LogPartitions log_;
   StoredLog stored_log_;

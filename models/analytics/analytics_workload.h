@@ -5,19 +5,20 @@
 #include <utility>
 
 #include "models/analytics/analytics_config.h"
+#include "models/store/write_batches.h"
 #include "sim/cluster/workload.h"
 
 namespace shardsim {
 
 /// Turns requests whose keys are clients (the websites that send events) into events and queries.
-class AnalyticsWorkload final : public DerivedWorkload {
+class AnalyticsWorkload final : public BatchedWorkload {
  public:
   AnalyticsWorkload(std::unique_ptr<Workload> clients, const WorkloadInput& input,
                     const AnalyticsConfig& config)
-      : DerivedWorkload(std::move(clients), input, "client"), config_(config) {}
+      : BatchedWorkload(std::move(clients), input, "client", config.write_batch), config_(config) {}
 
   // Request sizes: the rows that each operation reads or writes.
-  void set_event_write_size(Request& request) const { request.rows = 1; }
+  void set_event_write_size(Request& request) const { set_records_of_write(request); }
   void set_dashboard_query_size(Request& request) const {
     set_row_count_and_size(request, config_.dashboard_rows, AnalyticsConfig::kCount);
   }

@@ -48,6 +48,18 @@ void StoredLog::assign_history() {
   }
 }
 
+std::optional<double> StoredLog::earlier_event_count() const {
+  // RecordHistory counts writes, or divides a stated size by that of an uncompressed event.
+  const std::optional<double> count = history_.record_count(config_.retention);
+  if (!count) return {};
+  const Bytes size = workload_.mean_value_size();
+  const auto stored = static_cast<double>(config_.stored_size(size).count);
+  constexpr double kMaxBytes = 1e18;
+  return std::min(kMaxBytes / stored,
+                  *count * (history_.has_stated_size() ? static_cast<double>(size.count) / stored
+                                                       : config_.write_batch));
+}
+
 void StoredLog::update_partition_sizes() const {
   if (!is_outdated_ && updated_at_ == simulation_.now()) return;
   is_outdated_ = false;
@@ -55,8 +67,7 @@ void StoredLog::update_partition_sizes() const {
   const auto appended =
       static_cast<double>(std::accumulate(appended_.begin(), appended_.end(), std::uint64_t{0}));
   // Closed-loop clients have no rate until they run, and so no history.
-  double history = history_.record_count(config_.retention)
-                       .value_or(config_.retention ? 0 : workload_.key_count());
+  double history = earlier_event_count().value_or(config_.retention ? 0 : workload_.key_count());
   double kept = 1;  // the share of the appended events that has not expired
   if (config_.retention) {
     const double retention_s = seconds(*config_.retention);

@@ -44,6 +44,8 @@ class StoredLog final : public Keys {
   }
 
  private:
+  /// The events from before the run; nullopt without a retention and a stated size.
+  std::optional<double> earlier_event_count() const;
   /// Recomputes ends_ if events were appended or time has passed.
   void update_partition_sizes() const;
   /// Sets assigned_ from a sample of the history, which a partitioner of its own divides.

@@ -202,7 +202,8 @@ class PointsAtStart final : public Keys {
     const std::optional<double> writes = history_.record_count(config_.retention);
     if (!writes || !(history_.has_stated_size() || history_.follows_skew())) return {};
     const double bytes = *writes * static_cast<double>(devices_.mean_value_size().count);
-    return history_.has_stated_size() ? bytes : bytes * config_.write_devices / config_.compression;
+    return history_.has_stated_size() ? bytes
+                                      : bytes * config_.devices_per_write() / config_.compression;
   }
   std::vector<Key> routing_keys_of_window(std::int64_t window) const {
     std::vector<Key> records;

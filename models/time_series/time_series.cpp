@@ -102,12 +102,8 @@ const SystemKind time_series{
     .database = "prometheus"};
 
 std::span<const Operation> TimeSeries::operations_for(const TimeSeriesConfig& config) {
-  static constexpr auto kWithMultiKeyWrite = [] {
-    auto operations = kTimeSeriesOperations;
-    operations.front().several = true;
-    return operations;
-  }();
-  return config.write_devices > 1 ? kWithMultiKeyWrite : kTimeSeriesOperations;
+  static const std::vector<Operation> batched = with_batched_writes(kTimeSeriesOperations);
+  return config.devices_per_write() > 1 ? batched : time_series.operations;
 }
 
 TimeSeries::TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config,
@@ -119,15 +115,16 @@ TimeSeries::TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config,
       points_(add_table(kPointsTable, points_at_start_, points_at_start_.record_size(),
                         layout_.scheme())),
       maintenance_(points_, config_, input.workload.mean_value_size(), input.seed),
+      series_(points_, input.workload, config_, layout_, points_at_start_),
       lateness_(input.seed, Purpose::event) {
   cluster_.counters().add(counts_);
   points_.accumulate(input.workload, operation_named("write"),
                      static_cast<double>(input.workload.mean_value_size().count) *
-                         config.write_devices / config.compression);
+                         config.devices_per_write() / config.compression);
   // `first_write: n` is simulated as n records, each with the full service time of a put.
   // In a write of many devices, an ordinary record costs only multi_put.
   ServiceConfig& costs = points_.shards().service_times();
-  if (config.write_devices == 1) costs.multi_put = costs.put;
+  if (config.devices_per_write() == 1) costs.multi_put = costs.put;
   const auto read = dynamic_cast<const TimeSeriesWorkload&>(input.workload).bytes_read_per_device();
   const double stored = points_at_start_.count() / input.workload.key_count() *
                         static_cast<double>(points_.shards().record_size().count);
@@ -140,16 +137,19 @@ void TimeSeries::start() {
   std::vector<NodeId> nodes;
   for (const Member& m : points_.shards().membership().members) nodes.push_back(m.node);
   maintenance_.start_retention_purge(nodes);
+  series_.start_background_work(nodes);
 }
 
 void TimeSeries::change_membership(std::span<const NodeId> joined,
                                    std::span<const NodeId> leaving) {
   Service::change_membership(joined, leaving);
   maintenance_.start_retention_purge(joined);
+  series_.start_background_work(joined);
 }
 
 void TimeSeries::report(SystemReport& report) const {
   Service::report(report);
+  if (report.wants_storage) report.resident = series_.memory();
   // With windows or salts a device has several partition keys, so key popularity does not predict
   // node load.
   report.diverted = report.diverted || config_.is_partitioned_by_window() || config_.salts > 1;

@@ -8,6 +8,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/products/databases.h"
 
 namespace shardsim {
 
@@ -18,14 +19,17 @@ using std::chrono::hours;
 constexpr std::array<PointsPreset, 5> kPointsPresets{{
     // docs.influxdata.com/enterprise_influxdb/v1/administration/manage/clusters/rebalance/: shards
     // get to a new data node only by a manual rebalance. Batches:
-    // docs.influxdata.com/influxdb/v2.0/write-data/best-practices/optimize-writes/.
+    // docs.influxdata.com/influxdb/v2.0/write-data/best-practices/optimize-writes/. Memory:
+    // measured on
+    // InfluxDB 1.6 with 400,000 series.
     {{"influxdb", "InfluxDB's shard groups: one-day windows, hashed by device over all nodes"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device_and_window;
        c.window = hours{24};
      },
      true,
-     "InfluxDB recommends writes of 5,000 lines"},
+     "InfluxDB recommends writes of 5,000 lines",
+     Bytes{1'300}},
     // github.com/timescale/timescaledb/releases/tag/2.13.0: the last version with multi-node
     // support. Existing chunks get to a new data node only by move_chunk().
     {{"timescaledb",
@@ -39,6 +43,8 @@ constexpr std::array<PointsPreset, 5> kPointsPresets{{
     // grafana.com/docs/mimir/latest/configure/configure-out-of-order-samples-ingestion/: off by
     // default (out_of_order_time_window: 0s). Ingesters upload their blocks to object storage, and
     // do not send them to each other. Batches: DefaultQueueConfig in Prometheus's config/config.go.
+    // An ingester needs a core and 2.5 GB per 300,000 series in memory
+    // (grafana.com/docs/mimir/latest/manage/run-production-environment/planning-capacity).
     {{"mimir", "Grafana Mimir's ring: by device, in blocks of 2 h; late points are rejected"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device;
@@ -46,7 +52,9 @@ constexpr std::array<PointsPreset, 5> kPointsPresets{{
        c.refuse_late = true;
      },
      true,
-     "a Prometheus remote write has up to 2,000 series"},
+     "a Prometheus remote write has up to 2,000 series",
+     Bytes{8'333},
+     300'000},
     // opentsdb.net/docs/build/html/user_guide/backends/hbase.html: a row key is the salt, if there
     // is one, then metric, hour and tags. The salt is a hash of metric and tags; its width is 0 by
     // default (tsd.storage.salt.width).
@@ -96,9 +104,10 @@ bool sets_window(const PointsPreset& preset) {
 // The preset must come first, since it sets the defaults of the other settings. describe() runs
 // again when a resolved config is written; an unchanged preset is not reapplied then.
 void TimeSeriesConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload,
-                {"interval", "recent", "dashboard_devices", "history", "across", "late_share",
-                 "late_by", "write_devices", "devices", "chatty", "roll_over", "retention"});
+  settings.role(
+      SettingRole::workload,
+      {"interval", "recent", "dashboard_devices", "history", "across", "late_share", "late_by",
+       "write_devices", "write_batch", "devices", "chatty", "roll_over", "retention"});
   const std::size_t before = preset;
   settings.choice(
       "preset", preset, time_series_preset_options(),
@@ -109,10 +118,42 @@ void TimeSeriesConfig::describe(Fields& settings) {
   describe_partition_settings(settings);
   describe_query_settings(settings);
   describe_maintenance_settings(settings);
+  describe_ingestion_settings(settings);
+}
+
+void TimeSeriesConfig::describe_ingestion_settings(Fields& settings) {
   settings.field("write_devices", write_devices,
-                 "Devices per write, each with points of /workload/value_size. If one device's "
-                 "part fails, the write fails, and a retry repeats all of it.",
+                 "Like ./write_batch, but rates and the mix count whole writes, so the queries of "
+                 "a mix become rarer with them.",
                  {1, 10'000});
+  settings.field("write_batch", write_batch,
+                 "Reports per write, each with one device's points of /workload/value_size. Rates "
+                 "and the mix count reports, so the points and queries per second stay the same. "
+                 "If one report fails, the write fails, and a retry repeats all of it.",
+                 {1, 10'000});
+  settings.optional_size(
+      "series_memory", series_memory,
+      "Memory of an active series on each replica; a device has one series per point of a report. "
+      "Unset: 8.3kB with the ./preset \"mimir\", 1.3kB with \"influxdb\", or else that of "
+      "/cluster/node/database, if known. These defaults only warn; a stated size can fail a "
+      "design.",
+      {Bytes{0}, Bytes{1'000'000'000}});
+  auto_series_per_core.set(preset == 0 ? 0 : time_series_presets()[preset - 1].series_per_core);
+  auto_series_per_core.describe(
+      settings, "series_per_core", series_per_core,
+      "Active series that keep one core of a replica busy, on top of the requests. 0: they take no "
+      "CPU time. \"auto\": 300,000 with the ./preset \"mimir\", as in its sizing guide; else 0.",
+      {0, 1'000'000'000});
+  // Each core's worth of this work is hundreds of simulator events per second.
+  constexpr std::uint32_t kMinSeriesPerCore = 1000;
+  if (series_per_core > 0 && series_per_core < kMinSeriesPerCore)
+    settings.objection("series_per_core", "too few series for a whole core; 0, or at least 1000");
+}
+
+Bytes TimeSeriesConfig::memory_per_series(const NodeConfig& node) const {
+  const Bytes of_preset = preset == 0 ? Bytes{0} : time_series_presets()[preset - 1].series_memory;
+  return series_memory.value_or(
+      of_preset > Bytes{0} ? of_preset : database_presets()[node.database].space.series_memory);
 }
 
 void TimeSeriesConfig::describe_partition_settings(Fields& settings) {
@@ -288,13 +329,17 @@ void TimeSeriesConfig::check(Objections& problems) const {
                       retained_window_count(), salts, kMaxPartitionsPerQuery));
     }
   }
+  if (write_batch > 1 && write_devices > 1) {
+    problems.objection("write_batch",
+                       "./write_devices also sets the devices per write; keep only one of them");
+  }
   // A message counts its records in 16 bits.
-  if (is_partitioned_by_window() && write_devices * first_write > UINT16_MAX) {
+  if (is_partitioned_by_window() && devices_per_write() * first_write > UINT16_MAX) {
     problems.objection(
-        "write_devices",
+        write_batch > 1 ? "write_batch" : "write_devices",
         fmt::format("a write can cost as much as {} records (./first_write), of {} at most; at "
                     "most {} devices",
-                    write_devices * first_write, UINT16_MAX, UINT16_MAX / first_write));
+                    devices_per_write() * first_write, UINT16_MAX, UINT16_MAX / first_write));
   }
   if (resolution < interval) {
     problems.objection("resolution",
@@ -354,28 +399,29 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   // The stored volume matters only if data is rewritten or rebalanced.
   const double sent = workload.mean_rate().per_second * workload.operation_shares().front();
   if (!(sent > 0) || !(merges || !has_sealed_blocks() || run_migrates_data)) return all;
-  const double stored = workload.key_count() / write_devices / seconds(interval);
+  const double stored = workload.key_count() / devices_per_write() / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
-    all.push_back(
-        {Problem::Kind::warning, "/time_series/interval",
-         fmt::format("the stored data assumes {} devices that write every {}, or {} "
-                     "writes/s, but clients send {} writes/s",
-                     readable_count(workload.key_count()), text_of(interval),
-                     readable_count(stored), readable_count(sent)),
-         fmt::format("{:.3g}s matches that rate", workload.key_count() / write_devices / sent)});
+    all.push_back({Problem::Kind::warning, "/time_series/interval",
+                   fmt::format("the stored data assumes {} devices that write every {}, or {} "
+                               "writes/s, but clients send {} writes/s",
+                               readable_count(workload.key_count()), text_of(interval),
+                               readable_count(stored), readable_count(sent)),
+                   fmt::format("{:.3g}s matches that rate",
+                               workload.key_count() / devices_per_write() / sent)});
   }
   return all;
 }
 
 std::vector<Problem> TimeSeriesConfig::notes_on_node_failures(const Workload& workload) const {
-  if (preset == 0 || write_devices > 1 || !(workload.operation_shares().front() > 0)) return {};
+  if (preset == 0 || devices_per_write() > 1 || !(workload.operation_shares().front() > 0))
+    return {};
   const std::string_view batches = time_series_presets()[preset - 1].client_batches;
   if (batches.empty()) return {};
   return {{Problem::Kind::warning, "/time_series/write_devices",
            fmt::format("each write has one device here, which understates errors while nodes are "
                        "down: {}, and a write fails if any part fails",
                        batches),
-           "set your batch size, and divide the write rate by it"}};
+           "set /time_series/write_batch to your batch size"}};
 }
 
 Bytes TimeSeriesConfig::stored_size_per_device(Bytes write_size, Duration time_span) const {

@@ -4,11 +4,13 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "models/store/config/auto_count.h"
+#include "sim/cluster/cluster_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/engine/alias.h"
@@ -63,12 +65,24 @@ struct TimeSeriesConfig {
     Duration at{std::chrono::seconds{1}};
   } roll_over{};
   AutoCount auto_salts{};
+  std::uint32_t write_batch{1};
+  std::optional<Bytes> series_memory{};
+  std::uint32_t series_per_core{0};
+  AutoCount auto_series_per_core{};
 
   /// The size of a data point in a message: a timestamp and a value.
   static constexpr Bytes kPoint{16};
   /// Limit on the partition keys that one query may read.
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
 
+  /// At most one of the two settings is above 1.
+  std::uint32_t devices_per_write() const { return std::max(write_batch, write_devices); }
+  /// Each point of a device's write belongs to a series of its own.
+  static double series_per_device(Bytes write_size) {
+    return static_cast<double>(std::max<std::int64_t>(write_size.count / kPoint.count, 1));
+  }
+  /// `series_memory`, or else the default of the preset, or else that of the nodes' database.
+  Bytes memory_per_series(const NodeConfig& node) const;
   /// Clamps a query range to the retention period.
   Duration clamp_to_retention(Duration query_range) const {
     return std::min(query_range, retention);
@@ -135,6 +149,7 @@ struct TimeSeriesConfig {
   void describe_partition_settings(Fields& settings);
   void describe_query_settings(Fields& settings);
   void describe_maintenance_settings(Fields& settings);
+  void describe_ingestion_settings(Fields& settings);
   void parse_roll_ups(Fields& settings);
   void report_unused_settings(Objections& problems) const;
 };
@@ -145,6 +160,8 @@ struct PointsPreset {
   void (*apply)(TimeSeriesConfig&);   ///< sets the defaults of the database
   bool joins_move_nothing{};          ///< whether /store/rebalance/on_join defaults to "stay"
   std::string_view client_batches{};  ///< how the usual clients batch; empty if unknown
+  Bytes series_memory{};              ///< 0 if unknown
+  std::uint32_t series_per_core{};    ///< by its sizing guide; 0 if that has no such rule
 };
 std::span<const PointsPreset> time_series_presets();
 

@@ -10,11 +10,13 @@
 
 #include "models/store/config/store_guarantees.h"
 #include "models/store/operation_rows.h"
+#include "models/systems.h"
 #include "models/time_series/time_series_service.h"
 #include "sim/cluster/declared_time_scales.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
+#include "sim/config/readable.h"
 
 namespace shardsim {
 
@@ -43,14 +45,24 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.auto_salts.set(4 * cluster.nodes);
     settings.add(config_);
+    if (config_.devices_per_write() > 1 && operations_.empty())
+      operations_ = with_batched_writes(time_series.operations, config_.write_batch);
   }
   std::vector<std::string> derived_assumptions(std::uint64_t /*devices*/) const override {
-    if (config_.preset == 0) return {};
-    const std::string batches{time_series_presets()[config_.preset - 1].client_batches};
-    if (batches.empty()) return {};
-    if (config_.write_devices > 1)
-      return {"no CPU time for a batch beyond its appends, which is optimistic (docs/sizing.md)"};
-    return {"a batch size of 1 device per write (time_series.write_devices; " + batches + ")"};
+    std::vector<std::string> all{write_batch_text(config_.devices_per_write(), "reports")};
+    const std::string_view usual =
+        config_.preset == 0 ? "" : time_series_presets()[config_.preset - 1].client_batches;
+    if (config_.devices_per_write() == 1 && !usual.empty())
+      all[0] += fmt::format(" although {}", usual);
+    if (config_.series_per_core > 0)
+      all.push_back(
+          fmt::format("a busy core per {} active series", readable_count(config_.series_per_core)));
+    return all;
+  }
+  UsualBatch usual_batch() const override {
+    // The 2,000 samples of a remote write (Prometheus's DefaultQueueConfig), at ten per report.
+    if (config_.devices_per_write() > 1) return {};
+    return {"/time_series/write_batch", 200};
   }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     store_.rebalance.stays_by_default =
@@ -73,9 +85,7 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return TimeSeriesConfig::candidate_mitigations();
   }
-  std::span<const Operation> configured_operations() const override {
-    return TimeSeries::operations_for(config_);
-  }
+  std::span<const Operation> configured_operations() const override { return operations_; }
   std::vector<Problem> notes_on_node_failures(const Workload& workload) const override {
     return config_.notes_on_node_failures(workload);
   }
@@ -90,6 +100,8 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   }
   SettingTraits setting_traits() const override {
     return {.timed_sections = {{"/time_series/roll_over"}},
+            .inputs_of_assumptions = {"/time_series/write_batch", "/time_series/write_devices",
+                                      "/time_series/series_per_core"},
             .has_lists_per_key = true,
             .has_own_stored_sizes = true};
   }
@@ -103,6 +115,8 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
       // Long enough for a growing lag of the purge to show.
       rules.effects_last = std::max<Duration>(rules.effects_last, 1s);
     }
+    if (config_.series_per_core > 0)
+      rules.needs_all = "active series take CPU time continuously (/time_series/series_per_core)";
     if (config_.late_share > 0) {
       rules.needs_all = "late points are merged later (/time_series/late_share)";
     }
@@ -132,6 +146,9 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
     return PartitionKeyExtremes{.largest_bytes = points.largest_partition_bytes(),
                                 .table_bytes = points.table_bytes()};
   }
+
+ private:
+  std::vector<Operation> operations_;  ///< empty for unbatched writes
 };
 
 }  // namespace
@@ -146,7 +163,7 @@ CapacityUse capacity_of_point_access(const TimeSeriesConfig& config, CapacityUse
 }
 
 CapacityUse capacity_of_point_write(const TimeSeriesConfig& config, CapacityUse use) {
-  use.accesses = config.write_devices;
+  use.accesses = config.devices_per_write();
   return capacity_of_point_access(config, use);
 }
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "models/store/access/parallel_accesses.h"
+#include "models/store/write_batches.h"
 #include "models/time_series/time_series_service.h"
 
 namespace shardsim {
@@ -61,38 +61,24 @@ bool TimeSeries::should_reject_as_late(const Request& request) const {
   return config_.refuse_late && data_point_timestamp(request) != send_time_since_run_start(request);
 }
 
-template <class Visit>
-void TimeSeries::for_each_written_device(const CoordinatedRequest& coordinated,
-                                         const Visit& visit) const {
+TimeSeries::WrittenDevice TimeSeries::written_device(const CoordinatedRequest& coordinated,
+                                                     std::uint32_t index) const {
   const Request& r = coordinated.request();
-  visit(r.key, coordinated.route->key);
-  for (std::uint32_t i = 1; i < config_.write_devices; ++i) {
-    const Key device = devices_.further_key(r, i);
-    visit(device, record_key_of(r, device));
-  }
+  if (index == 0) return {r.key, coordinated.route->key};
+  const Key device = devices_.further_key(r, index);
+  return {device, record_key_of(r, device)};
 }
 
 Task<Reply> TimeSeries::write_points(CoordinatedRequest coordinated) {
-  if (config_.write_devices > 1) return write_points_of_many_devices(coordinated);
-  return write_points_of_device(coordinated, coordinated.request().key, coordinated.route->key);
-}
-
-Task<Reply> TimeSeries::write_points_of_many_devices(CoordinatedRequest coordinated) {
-  Join<Reply> all{simulation(), config_.write_devices};
-  points_.begin_batch();
-  for_each_written_device(coordinated, [&](const Key& device, const Key& record_key) {
-    start_in_parallel<Service>(*this, write_points_of_device(coordinated, device, record_key),
-                               all.branch());
-  });
-  const std::uint32_t partitions = points_.send_batches();
-  co_await all.first();
-  Reply reply = merge_parallel_replies(all.answers());
-  reply.partitions_touched = partitions;
-  co_return reply;
+  if (config_.devices_per_write() == 1) return write_points_of_device(coordinated, 0);
+  return put_in_one_batch(
+      points_, config_.devices_per_write(),
+      [this, coordinated](std::uint32_t i) { return write_points_of_device(coordinated, i); });
 }
 
 Task<Reply> TimeSeries::write_points_of_device(const CoordinatedRequest& coordinated,
-                                               const Key& device, const Key& record_key) {
+                                               std::uint32_t index) {
+  const auto [device, record_key] = written_device(coordinated, index);
   const Request& r = coordinated.request();
   // A rejection is a definitive reply that needs no retry, so the request does not count as
   // failed.
@@ -110,9 +96,10 @@ Task<Reply> TimeSeries::write_points_of_device(const CoordinatedRequest& coordin
 void TimeSeries::performed(const CoordinatedRequest& coordinated, const Reply& written) {
   const Request& r = coordinated.request();
   if (access_of(r) != Access::write || !written.is_success()) return;
-  for_each_written_device(coordinated, [&](const Key& device, const Key& record_key) {
+  for (std::uint32_t i = 0; i < config_.devices_per_write(); ++i) {
+    const auto [device, record_key] = written_device(coordinated, i);
     record_acknowledged_points(r, device, record_key);
-  });
+  }
 }
 
 void TimeSeries::record_acknowledged_points(const Request& r, const Key& device,

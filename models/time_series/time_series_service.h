@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "models/store/operation_rows.h"
+#include "models/time_series/active_series.h"
 #include "models/time_series/maintenance.h"
 #include "models/time_series/point_layout.h"
 #include "models/time_series/time_series_config.h"
@@ -24,6 +25,7 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   using Row =
       OperationRow<TimeSeries, TimeSeriesConfig, void (TimeSeriesWorkload::*)(Request&) const>;
   static const Row kOperations[];
+  /// Without Operation::records_per_request, which only the workload needs.
   static std::span<const Operation> operations_for(const TimeSeriesConfig& config);
 
   TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config, const SystemInput& input);
@@ -61,14 +63,14 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   void create_partitions_for_new_windows(const Request& request);
   bool should_reject_as_late(const Request& request) const;
 
-  /// Calls `visit(device, record_key)` for each device of a write; the same in every attempt.
-  template <class Visit>
-  void for_each_written_device(const CoordinatedRequest& coordinated, const Visit& visit) const;
+  struct WrittenDevice {
+    Key device{};
+    Key record_key{};
+  };
+  /// The same in every attempt of a write.
+  WrittenDevice written_device(const CoordinatedRequest& coordinated, std::uint32_t index) const;
   Task<Reply> write_points(CoordinatedRequest coordinated);
-  /// Sends each node one message, and fails if the write of any device fails.
-  Task<Reply> write_points_of_many_devices(CoordinatedRequest coordinated);
-  Task<Reply> write_points_of_device(const CoordinatedRequest& coordinated, const Key& device,
-                                     const Key& record_key);
+  Task<Reply> write_points_of_device(const CoordinatedRequest& coordinated, std::uint32_t index);
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override;
   void record_acknowledged_points(const Request& r, const Key& device, const Key& record_key);
   void page_of_last_point(const Request& request, CacheablePage& page);
@@ -97,6 +99,7 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   PointsAtStart points_at_start_;
   Table& points_;
   PointMaintenance maintenance_;
+  ActiveSeries series_;
   RandomStream lateness_;
   PointCounts counts_;
   std::vector<Key> scan_keys_;  ///< scratch buffer, reused so that reads do not allocate

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "models/store/access/read_query.h"
+#include "models/store/write_batches.h"
 #include "models/time_series/time_series_config.h"
 #include "sim/cluster/workload.h"
 
@@ -12,15 +13,12 @@ namespace shardsim {
 
 /// Turns requests whose keys are devices into time-series requests. A write carries a batch of
 /// points from each of its `rows` devices.
-class TimeSeriesWorkload final : public DerivedWorkload {
+class TimeSeriesWorkload final : public BatchedWorkload {
  public:
   TimeSeriesWorkload(std::unique_ptr<Workload> devices, const WorkloadInput& input,
                      const TimeSeriesConfig& config)
-      : DerivedWorkload(std::move(devices), input, "device"), config_(config) {}
-
-  Key further_key(const Request& request, std::uint32_t index) const override {
-    return base_workload().further_key(request, index);
-  }
+      : BatchedWorkload(std::move(devices), input, "device", config.devices_per_write()),
+        config_(config) {}
 
   /// The bytes of a device's points that the reads touch.
   struct BytesRead {
@@ -35,12 +33,7 @@ class TimeSeriesWorkload final : public DerivedWorkload {
   }
 
   // Request sizes: the rows that each operation reads.
-  void set_write_size(Request& request) const {
-    if (config_.write_devices == 1) return;
-    request.rows = config_.write_devices;
-    // further_key() needs the index of the newest device.
-    request.system_payload().hash = static_cast<std::uint64_t>(key_count()) - 1;
-  }
+  void set_write_size(Request& request) const { set_records_of_write(request); }
   void set_last_point_query_size(Request& request) const { set_points_of_devices(request, 1, 1); }
   void set_recent_query_size(Request& request) const {
     set_points_of_devices(request, 1, recent_points_per_device());

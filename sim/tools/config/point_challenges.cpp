@@ -73,6 +73,7 @@ void add_rare_batch_work(NamedChallenge& challenge, const Scenario& scenario, do
       scenario.workload().configured_rate(scenario.duration).per_second == 0 ||
       !scenario.validation_errors().empty())
     return;
+  per_s *= scenario.workload().requests_per_arrival();
   const double requests = per_s * seconds(scenario.challenge.window_at(Rate{per_s}));
   const std::vector<double> shares = build_scenario_workload(scenario)->operation_shares();
   JsonValue extra{.kind = JsonValue::Kind::array};

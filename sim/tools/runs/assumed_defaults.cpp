@@ -251,11 +251,13 @@ std::string describe_assumed_defaults(const SetupSettings& setup) {
   if (traits_of_setup(setup).has_lists_per_key &&
       setup.setting_as_text("/workload/history/follows_skew") == "false")
     parts.emplace_back("skew affects only the load, not the stored data");
-  if (!has_trace && !setup.is_swept("/workload/keys/count") &&
-      !is_any_swept(setup, traits_of_setup(setup).inputs_of_assumptions)) {
+  if (!is_any_swept(setup, traits_of_setup(setup).inputs_of_assumptions)) {
+    const bool has_key_count = !has_trace && !setup.is_swept("/workload/keys/count");
     std::ranges::move(
         setup.scenario().system_part<StatedAssumptions>().derived_assumptions(
-            std::strtoull(setup.setting_as_text("/workload/keys/count").c_str(), nullptr, 10)),
+            has_key_count
+                ? std::strtoull(setup.setting_as_text("/workload/keys/count").c_str(), nullptr, 10)
+                : 0),
         std::back_inserter(parts));
   }
   if (!setup.config().challenges.empty())

@@ -196,6 +196,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   const auto [pace, value] = workload->pace();
   trace_ = pace == kTraceSpeedSetting;
   speed_ = value;
+  requests_per_arrival_ = scenario.workload().requests_per_arrival();
   if (workload->closed_loop_clients() > 0 || value_at(resolved_, pace) == nullptr) {
     throw UsageError(
         fmt::format("{}: closed-loop clients have no rate to vary; set {}", file, kRateSetting));
@@ -244,7 +245,8 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
 void LoadProbe::plan_for_peak(const Scenario& scenario, const VaryingRate& rate, ProbedPeaks peaks,
                               const JsonValue* stated) {
   const bool is_cycle = rate.period > Duration{0};
-  if (rate_ == 0) rate_ = rate.usual.per_second;  // the load begins after the configured run
+  // The load may begin after the configured run.
+  if (rate_ == 0) rate_ = rate.usual.per_second * requests_per_arrival_;
   if (peaks == ProbedPeaks::none || (peaks == ProbedPeaks::of_cycles && !is_cycle)) return;
   if (stated != nullptr ? !stated->boolean
                         : !is_judged_at_peak(scenario, rate, scenario.challenge.window)) {
@@ -252,7 +254,8 @@ void LoadProbe::plan_for_peak(const Scenario& scenario, const VaryingRate& rate,
     return;
   }
   peak_to_mean_ = held_peak_factor_ =
-      rate.peak.per_second / (peaks == ProbedPeaks::all ? rate_ : rate.usual.per_second);
+      rate.peak.per_second /
+      (peaks == ProbedPeaks::all ? rate_ / requests_per_arrival_ : rate.usual.per_second);
   if (is_cycle) set_value(resolved_, "/workload/arrivals", JsonValue::of_object());
 }
 
@@ -333,10 +336,10 @@ void LoadProbe::set_arrival_rate(JsonValue& config, double rate,
   if (!kept_steps_.empty()) return set(rate / rate_, kept_steps_);
   const std::array constant{RateStep{.rate = Rate{rate}}};
   if (steps.size() < 2) steps = constant;
-  if (held_peak_factor_ == 1) return set(1, steps);
-  set(1, constant);
+  if (held_peak_factor_ == 1) return set(1 / requests_per_arrival_, steps);
+  set(1 / requests_per_arrival_, constant);
   const JsonValue nominal = config;
-  set(held_peak_factor_, steps);
+  set(held_peak_factor_ / requests_per_arrival_, steps);
   keep_normal_history(config, nominal);
 }
 
