@@ -33,6 +33,10 @@ struct BreakingPoint {
   std::vector<ChallengeStrength> strengths{};  ///< all must apply; empty if none were found
   std::uint32_t cores{};  ///< per node, instead of weaker challenges; 0 if cores do not help
   bool is_lower_bound{};  ///< no higher strength has failed
+  /// The records per write with which it has headroom in every challenge as given; 0 if the
+  /// system's usual batches do not help.
+  std::uint32_t write_batch{};
+  std::uint32_t failed_write_batch{};  ///< the usual batch, if it was tried and does not suffice
 };
 
 /// The load beyond which more nodes no longer give a design its headroom.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/utilization_levels.h"
@@ -94,6 +95,21 @@ class BreakingPointSearch {
     return 0;
   }
 
+  /// Whether the design has headroom in every challenge with this batch size, since batches can
+  /// also harm: a write fails if any of its records does. `first` run first. Nullopt if the config
+  /// is invalid with it.
+  std::optional<bool> suffices_with(const UsualBatch& batch, std::vector<std::size_t> first) const {
+    for (std::size_t c = 0; c < design_.cells.size(); ++c) {
+      if (design_.cells[c].is_applicable && std::ranges::count(first, c) == 0) first.push_back(c);
+    }
+    for (const std::size_t c : first) {
+      const Outcome outcome = run(c, fmt::format("{}={}", batch.pointer, batch.records));
+      if (outcome.is_invalid) return {};
+      if (!outcome.has_headroom) return false;
+    }
+    return true;
+  }
+
  private:
   struct Outcome {
     bool has_headroom{};
@@ -177,6 +193,14 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
                         }});
   };
   if (rival) request([&] { point.cores = search.fewest_cores(challenges); });
+  const UsualBatch batch = config.first->system_part<StatedAssumptions>().usual_batch();
+  if (rival && batch.pointer != nullptr &&
+      selected_value(design.values, batch.pointer) == nullptr) {
+    request([&] {
+      if (const std::optional<bool> suffices = search.suffices_with(batch, challenges))
+        (*suffices ? point.write_batch : point.failed_write_batch) = batch.records;
+    });
+  }
   for (std::size_t i = 0; i < challenges.size(); ++i)
     request([&, i] { highest[i] = search.highest_strength(challenges[i]); });
   Runner{{.jobs = jobs}}.run(requests);
@@ -194,7 +218,7 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
       std::ranges::all_of(highest, &BreakingPointSearch::HighestStrength::is_lower_bound);
   if (std::ranges::count(point.strengths, 0.0, &ChallengeStrength::value) > 0)
     point.strengths.clear();
-  if (point.strengths.empty() && point.cores == 0) return {};
+  if (point.strengths.empty() && point.cores == 0 && point.write_batch == 0) return {};
   return point;
 }
 

@@ -8,9 +8,9 @@
 
 namespace shardsim {
 
-/// Runs a few further cells to find the strengths and cores with which the simplest rival suffices.
-/// Without such a rival, it raises the first workload challenge of the recommended design. Nullopt
-/// for a selection, for several scorecards, and if nothing helps.
+/// Runs a few further cells to find the strengths, cores and write batches with which the simplest
+/// rival suffices. Without such a rival, it raises the first workload challenge of the recommended
+/// design. Nullopt for a selection, for several scorecards, and if nothing helps.
 std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const Ranking& ranking,
                                                  std::uint32_t jobs);
 

@@ -89,10 +89,12 @@ nlohmann::ordered_json scorecard_limits_json(const ProblemNotes& notes, const Sc
     OrderedJson strengths = OrderedJson::array();
     for (const ChallengeStrength& strength : point.strengths)
       strengths.push_back(strength_json(strength));
-    all["breaking_point"] = {{"design", text.name(d)},
-                             {"strengths", std::move(strengths)},
-                             {"cores", point.cores > 0 ? OrderedJson(point.cores) : OrderedJson()},
-                             {"lower_bound", point.is_lower_bound}};
+    all["breaking_point"] = {
+        {"design", text.name(d)},
+        {"strengths", std::move(strengths)},
+        {"cores", point.cores > 0 ? OrderedJson(point.cores) : OrderedJson()},
+        {"lower_bound", point.is_lower_bound},
+        {"write_batch", point.write_batch > 0 ? OrderedJson(point.write_batch) : OrderedJson()}};
   }
   return all;
 }

@@ -39,12 +39,17 @@ std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card
   if (!clauses.empty())
     ways.push_back(fmt::format("if {} ({})", join_with_and(clauses), fmt::join(options, " ")));
   if (point.cores > 0) ways.push_back(fmt::format("with {} cores per node", point.cores));
+  if (point.write_batch > 0)
+    ways.push_back(fmt::format("with batched writes (--set write_batch={})", point.write_batch));
   const bool is_simpler =
       card.recommends() && design->complexity < card.designs[card.chosen].complexity;
   return fmt::format(
-      "{}: {} {}suffices {}{}", is_simpler ? "Simpler" : "Limit",
+      "{}: {} {}suffices {}{}{}", is_simpler ? "Simpler" : "Limit",
       names.begin()[design - card.designs.begin()], point.is_lower_bound ? "still " : "",
       fmt::join(ways, ", or "),
+      point.failed_write_batch > 0 ? fmt::format("; batched writes (write_batch={}) are not enough",
+                                                 point.failed_write_batch)
+                                   : "",
       notes.large_keys_store_more ? "; a lasting large key also fills a disk (see `largest`)" : "");
 }
 
