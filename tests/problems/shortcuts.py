@@ -113,9 +113,10 @@ class Shortcuts(CommandTest):
         self.assertEqual(sized["challenge"], "join")
 
     def test_idle_cluster_grows_until_a_rebuild_meets_its_bound(self):
-        # 92 GB over the 1.2 GB that a node receives in five minutes.
+        # 92 GB over the 1.2 GB that a node receives in five minutes. Many vnodes keep the fullest node near the mean.
         for options in (["--quick"], []):
-            sized = self.quick_store("ring", "lost disk", options=options, slo=["rebalance.rebuild.time_s < 5m"])
+            sized = self.quick_store("ring", "lost disk", options=options, vnodes=256,
+                                     slo=["rebalance.rebuild.time_s < 5m"])
             self.assert_within(sized["nodes"], 77, 0.25)
 
     def test_timed_change_of_the_system_is_never_screened(self):
