@@ -32,17 +32,16 @@ Request Analytics::event_of_write(const Request& write, std::uint32_t index) con
 }
 
 Task<Reply> Analytics::write_event(CoordinatedRequest coordinated) {
-  if (config_.write_batch > 1) {
-    return put_in_one_batch(events_, config_.write_batch, [this, coordinated](std::uint32_t i) {
-      return write_event_of_batch(coordinated, event_of_write(coordinated.request(), i));
-    });
-  }
+  if (config_.write_batch > 1)
+    return put_in_one_batch(events_, coordinated, config_.write_batch, *this,
+                            &Analytics::write_event_of_batch);
   const Request& r = coordinated.request();
   client_slo_.prefetch(r.key);
   return events_.put(coordinated, coordinated.route->key, r.value_size);
 }
 
-Task<Reply> Analytics::write_event_of_batch(CoordinatedRequest coordinated, Request event) {
+Task<Reply> Analytics::write_event_of_batch(CoordinatedRequest coordinated, std::uint32_t index) {
+  const Request event = event_of_write(coordinated.request(), index);
   const Key log_key = log_key_of(event);
   const Reply written = co_await events_.put(coordinated, log_key, event.value_size);
   if (written.is_success()) record_stored_event(event, log_key);

@@ -64,7 +64,7 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
   Request event_of_write(const Request& write, std::uint32_t index) const;
   Task<Reply> write_event(CoordinatedRequest coordinated);
   /// Consumers get the event once its own replicas have it, even if the rest of the write fails.
-  Task<Reply> write_event_of_batch(CoordinatedRequest coordinated, Request event);
+  Task<Reply> write_event_of_batch(CoordinatedRequest coordinated, std::uint32_t index);
 
   /// Names the client instead of the log key, which only sending the event assigns.
   void append_write_of_event(const Request& request, std::vector<Write>& writes) const;

@@ -178,7 +178,7 @@ Process Feed::run_fan_out_worker(PostToDeliver* post, Join<char>::Branch done) {
     }
     AudiencePart& to = post->remaining.back();
     const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
-    const Write write{&timelines_, to.key, config_.size_of_timeline(n),
+    const Write write{&timelines_, to.key, config_.size_of_timeline(static_cast<double>(n)),
                       static_cast<std::uint16_t>(n)};
     to.followers -= n;
     if (to.followers == 0) post->remaining.pop_back();

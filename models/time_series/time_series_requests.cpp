@@ -71,9 +71,8 @@ TimeSeries::WrittenDevice TimeSeries::written_device(const CoordinatedRequest& c
 
 Task<Reply> TimeSeries::write_points(CoordinatedRequest coordinated) {
   if (config_.devices_per_write() == 1) return write_points_of_device(coordinated, 0);
-  return put_in_one_batch(
-      points_, config_.devices_per_write(),
-      [this, coordinated](std::uint32_t i) { return write_points_of_device(coordinated, i); });
+  return put_in_one_batch(points_, coordinated, config_.devices_per_write(), *this,
+                          &TimeSeries::write_points_of_device);
 }
 
 Task<Reply> TimeSeries::write_points_of_device(const CoordinatedRequest& coordinated,
