@@ -66,7 +66,7 @@ class Machines(CommandTest):
                            1.5 * 833, 0.1)
 
     def test_sizing_checks_the_bytes_written_or_says_that_it_did_not(self):
-        self.assertRegex(self.size(LARGE_WRITES, "plain"), r"Disk writes: up to 1\d\d MB/s per node, unchecked")
+        self.assertRegex(self.size(LARGE_WRITES, "plain"), r"Disk writes: up to 1\d\d MiB/s per node, unchecked")
         text = self.size(LARGE_WRITES, "plain", **{"disk.write_bandwidth": "65MB/s"})
         self.assertRegex(text, "on 9 nodes .* limited by disk write bandwidth")
         self.assertNotIn("unchecked", text)
@@ -79,7 +79,8 @@ class Machines(CommandTest):
     def test_default_memory_of_series_warns_and_a_stated_one_fails(self):
         settings = SHORT | {"memory": "20MB", "time_series.preset": "mimir", "nodes": 6, "devices": "10k"}
         self.assertTrue(self.cell("time_series", "device", **settings)["challenge"]["holds"])
-        self.assertIn("active series take about", " ".join(self.notes.split()))
+        self.assertIn("active series take about",
+                      self.words("run", "time_series", "--design=device", "--challenge=normal", **settings))
         # 100,000 series with three replicas on six nodes.
         result = self.result("time_series", "device", **settings, **{"time_series.series_memory": "1kB"})
         self.assertFalse(result["metrics"]["challenge"]["holds"])
@@ -103,7 +104,7 @@ class Machines(CommandTest):
                 self.assertNotIn("warning", self.notes)
 
     def test_swept_cores_keep_the_speed_that_node_rate_implies(self):
-        self.say("run", TINY, "--over=cores=2,4", "--out=r", cores=2, node_rate="1k")
+        self.say("run", TINY, "--over=cores=2,4", "--out=r", node_rate="1k")
         means = [json.loads(file.read_text())["demand"]["resources"]["cpu"]["mean"]
                  for file in sorted((self.folder / "r").glob("0*.json"))]
         self.assert_within(means[0], 2 * means[1], 0.01)
@@ -111,6 +112,7 @@ class Machines(CommandTest):
     def test_invalid_node_rate_is_refused(self):
         self.assertIn("from 1 to 10M per core", self.say("check", "kv_store", status=2, node_rate=0))
         self.assertIn("node_rate", self.say("check", "kv_store", status=2, node_rate="fast"))
+        self.assertIn("per core", self.say("run", "kv_store", "--over=cores=2,4", status=2, node_rate="35k"))
         self.assertIn("conflicts with", self.say("check", "kv_store", status=2, node_rate="35k", service="1ms"))
 
     def test_size_gives_the_known_error_only_of_default_costs(self):

@@ -4,6 +4,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/config/value_origin.h"
+#include "sim/engine/error.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/shorthands.h"
 
@@ -45,8 +46,14 @@ std::uint32_t keep_core_speed_of_node_rate(JsonValue& point, JsonValue unswept) 
     return 0;
   take_assumed_cores_from_classes(unswept);
   const std::uint64_t usual = NodeConfig{}.servers;
-  const std::uint64_t cores = count_or(value_at(unswept, kCoresOfNode), usual);
+  const JsonValue* stated = value_at(unswept, kCoresOfNode);
+  const std::uint64_t cores = count_or(stated, usual);
   if (cores == count_or(value_at(point, kCoresOfNode), usual)) return 0;
+  if (stated == nullptr || origin_of(*stated).source == ValueSource::problem) {
+    throw UsageError(kNodeRateSetting,
+                     "the cores are swept, and the config does not say how many serve this rate; "
+                     "state it per core, such as \"4k/core\"");
+  }
   set_value(point, kNodeRateSetting, node_rate_per_core(*rate, cores));
   return static_cast<std::uint32_t>(cores);
 }

@@ -14,7 +14,8 @@ std::uint32_t keep_records_of_data_size(JsonValue& point, const JsonValue& unswe
                                         const ConfigFile& config);
 
 /// If the point has a `node_rate` and other cores than the `unswept` config, restates the rate per
-/// core of the latter, and returns these cores. Otherwise returns 0.
+/// core of the latter, and returns these cores. Otherwise returns 0. Throws UsageError if they are
+/// only assumed.
 std::uint32_t keep_core_speed_of_node_rate(JsonValue& point, JsonValue unswept);
 
 /// If classes give every node its cores, replaces the cores that a built-in problem assumes by the
