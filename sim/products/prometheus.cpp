@@ -40,7 +40,7 @@ constinit const Database prometheus_server_preset{
                 .get = {186us, "Measured: a query of one series' last point."},
                 .multi_get = {61us, "As for a scan."},
                 .put = {49us, "Measured: a write of ten points takes 108 µs, with write_kib."},
-                .multi_put = {0us, "Included in write_kib."},
+                .multi_put = {1us, "Assumed; write_kib has nearly all of a further report's cost."},
                 .append = kAppend,
                 .scan = {183us, "Measured: a query of 30 points takes 186 µs."},
                 .multi_scan = {61us, "Measured: a query of 17 series of 30 points takes 1.2 ms."},
