@@ -132,6 +132,12 @@ class CapacitySearch {
     return options_.is_configured_rate ? ProbedPeaks::all : ProbedPeaks::of_cycles;
   }
 
+  /// `rate_` counts batched records, as a config does, while a LoadProbe counts requests.
+  double request_rate_of(const SearchedDesign& design) const {
+    if (has_challenges_ || rate_ == 0) return rate_;
+    return rate_ * config_.scenario(design.point).workload().requests_per_arrival();
+  }
+
   /// See SizedCluster::peak_rate.
   double peak_rate_at(std::size_t index, std::uint32_t nodes) const {
     const double factor = designs_[index].probe.held_peak_factor();
@@ -241,7 +247,8 @@ class CapacitySearch {
     problem.seeds = options_.seeds;
     problem.run = [&, index](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
       if (has_challenges_) return trials_[index].run_for_sizing(test, nodes, caches, options);
-      LimitSearch one = make_capacity_search(design, options_.objective, options_.spare, rate_);
+      LimitSearch one =
+          make_capacity_search(design, options_.objective, options_.spare, request_rate_of(design));
       one.test.seed = static_cast<std::uint32_t>(test);
       one.next = nodes;
       return try_next_cluster_size(one, options);
@@ -250,7 +257,8 @@ class CapacitySearch {
   }
 
   Scenario scenario_at(std::size_t index, std::uint32_t nodes) const {
-    if (!has_challenges_) return designs_[index].probe.scenario(rate_, nodes, 0);
+    if (!has_challenges_)
+      return designs_[index].probe.scenario(request_rate_of(designs_[index]), nodes, 0);
     const ChallengeTrial first{.challenge = trials_[index].challenges()[0],
                                .load = static_cast<double>(nodes)};
     return trials_[index].config_at(first, 0).scenario(0);
@@ -269,12 +277,13 @@ class CapacitySearch {
   }
 
   LimitSearch make_first_seed_capacity_search(const SearchedDesign& design) const {
-    LimitSearch like = make_capacity_search(design, options_.objective, options_.spare, rate_);
+    LimitSearch like =
+        make_capacity_search(design, options_.objective, options_.spare, request_rate_of(design));
     if (!options_.rate || has_challenges_) return like;
     // With an even load, this many nodes would be fully utilized.
     const double fewest = std::min<double>(
         design.probe.max_nodes(),
-        round_up_to_whole_shards(rate_ * design.probe.held_peak_factor() /
+        round_up_to_whole_shards(like.rate * design.probe.held_peak_factor() /
                                      design.probe.saturation_rate_per_s() * design.probe.nodes(),
                                  design.probe.nodes_per_shard()));
     like.max_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kIdleUtilization);

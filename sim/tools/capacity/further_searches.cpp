@@ -49,9 +49,9 @@ class FurtherSearches {
         options_.rate ? options_.seeds : std::min(kFurtherSeeds, options_.seeds);
     LimitSearches seeds;
     for (std::uint32_t seed = 0; seed < count; ++seed) {
-      LimitSearch& s = seeds.emplace_back(make_capacity_search(
-          design, options_.objective, {.nodes = 1},
-          options_.rate ? options_.rate->per_second : share * result.limits.values[seed]));
+      LimitSearch& s = seeds.emplace_back(
+          make_capacity_search(design, options_.objective, {.nodes = 1},
+                               options_.rate ? first.rate : share * result.limits.values[seed]));
       s.test.seed = seed;
       // The size must suffice under every seed, so none smaller than the first seed's is tried.
       s.nodes =

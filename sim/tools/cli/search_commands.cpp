@@ -131,7 +131,8 @@ std::string format_capacity_result_for_report(const ConfigFile& config, const Ca
 
 Rate configured_rate_for_sizing(const ConfigFile& config) {
   const auto rate_at = [&](std::size_t point) {
-    return LoadProbe{config, point}.rate() / config.points[point].challenge_rate_factor;
+    return LoadProbe{config, point}.rate() / config.points[point].challenge_rate_factor /
+           config.scenario(point).workload().requests_per_arrival();
   };
   if (std::ranges::any_of(config.points, &Point::closed_loop))
     throw UsageError("--fewest-nodes: closed-loop clients have no rate; --rate gives one");

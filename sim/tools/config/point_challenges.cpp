@@ -135,10 +135,12 @@ double PointChallenges::write_share_of(const Point& point) const {
   const std::vector<double> shares = build_scenario_workload(scenario)->operation_shares();
   double writes = 0;
   for (std::size_t i = 0; i < shares.size(); ++i) {
-    const Access access = scenario.operations()[i].access;
-    if (access == Access::write || access == Access::read_and_write) writes += shares[i];
+    const Operation& o = scenario.operations()[i];
+    if (o.access == Access::write || o.access == Access::read_and_write)
+      writes += shares[i] * o.records_per_request;
   }
-  return writes;
+  // Like the strengths that it limits, this share counts batched records.
+  return writes * scenario.workload().requests_per_arrival();
 }
 
 std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const SweepValues& swept,
