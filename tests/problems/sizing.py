@@ -26,8 +26,8 @@ BYTES_TOLERANCE = 0.01
 CPU_BOUND = {
     "kv_store": ("ring", {"get": 30000, "put": 4000}, {}, 30000 * (20 + 190 + 10) + 4000 * (20 + 3 * (250 + 50))),
     # The devices write every 10 s, so five minutes have 30 points.
-    "time_series": ("device", {"recent": 5000}, {"devices": "120k"},
-                    12000 * (20 + 3 * (250 + 50 * 160 / KIB)) + 5000 * (20 + 150 + 30 * 0.012)),
+    "time_series": ("device", {"recent": 5000}, {"devices": "290k"},
+                    29000 * 3 * (49 + 375 * 160 / KIB) + 5000 * (183 + 30 * 0.096)),
     # A timeline reads a page of 20 tweets from each followee.
     "feed": ("on read", {"home": 2200}, {"follows": 20}, 2200 * (20 + 20 * (150 + 20 * (1 + 10 * 300 / KIB)))),
     "video": ("by video", {"get": 14000, "upload": 2000}, {},

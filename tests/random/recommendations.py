@@ -41,6 +41,8 @@ def alternatives_of(point):
         yield [f"--set={strength['set']}" for strength in point["strengths"]]
     if point and point["cores"]:
         yield [f"--set=cores={point['cores']}"]
+    if point and point["write_batch"]:
+        yield [f"--set=write_batch={point['write_batch']}"]
 
 
 def check(binary, seed):
