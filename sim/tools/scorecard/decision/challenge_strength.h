@@ -37,6 +37,7 @@ struct BreakingPoint {
   /// system's usual batches do not help.
   std::uint32_t write_batch{};
   std::uint32_t failed_write_batch{};  ///< the usual batch, if it was tried and does not suffice
+  std::string failed_with_batches{};   ///< the first challenge without headroom in that case
 };
 
 /// The load beyond which more nodes no longer give a design its headroom.

@@ -95,19 +95,22 @@ class BreakingPointSearch {
     return 0;
   }
 
-  /// Whether the design has headroom in every challenge with this batch size, since batches can
-  /// also harm: a write fails if any of its records does. `first` run first. Nullopt if the config
-  /// is invalid with it.
-  std::optional<bool> suffices_with(const UsualBatch& batch, std::vector<std::size_t> first) const {
+  /// Runs every challenge, those of `first` first, since batches can also harm: a write waits for
+  /// its slowest node, and fails with any record. Sets nothing if the config is invalid with them.
+  void try_batches(const UsualBatch& batch, std::vector<std::size_t> first,
+                   BreakingPoint& point) const {
     for (std::size_t c = 0; c < design_.cells.size(); ++c) {
       if (design_.cells[c].is_applicable && std::ranges::count(first, c) == 0) first.push_back(c);
     }
     for (const std::size_t c : first) {
       const Outcome outcome = run(c, fmt::format("{}={}", batch.pointer, batch.records));
-      if (outcome.is_invalid) return {};
-      if (!outcome.has_headroom) return false;
+      if (outcome.is_invalid) return;
+      if (outcome.has_headroom) continue;
+      point.failed_write_batch = batch.records;
+      point.failed_with_batches = card_.challenges[c];
+      return;
     }
-    return true;
+    point.write_batch = batch.records;
   }
 
  private:
@@ -196,10 +199,7 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
   const UsualBatch batch = config.first->system_part<StatedAssumptions>().usual_batch();
   if (rival && batch.pointer != nullptr &&
       selected_value(design.values, batch.pointer) == nullptr) {
-    request([&] {
-      if (const std::optional<bool> suffices = search.suffices_with(batch, challenges))
-        (*suffices ? point.write_batch : point.failed_write_batch) = batch.records;
-    });
+    request([&] { search.try_batches(batch, challenges, point); });
   }
   for (std::size_t i = 0; i < challenges.size(); ++i)
     request([&, i] { highest[i] = search.highest_strength(challenges[i]); });

@@ -13,6 +13,20 @@
 
 namespace shardsim {
 
+namespace {
+
+std::string failed_batches_clause(const BreakingPoint& point, const Scorecard& card,
+                                  const ScoredDesign& design) {
+  const auto failed = std::ranges::find(card.challenges, point.failed_with_batches);
+  if (failed == card.challenges.end()) return {};
+  const bool is_new = design.cells.begin()[failed - card.challenges.begin()].has_headroom();
+  return fmt::format("; batched writes (write_batch={}) {} \"{}\"", point.failed_write_batch,
+                     is_new ? "save it there, but it then falls short in" : "are not enough in",
+                     *failed);
+}
+
+}  // namespace
+
 std::string strengths_line(const Scorecard& card) {
   std::vector<std::string> texts;
   for (const ScorecardCell& cell : card.designs[card.chosen].cells)
@@ -46,10 +60,7 @@ std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card
   return fmt::format(
       "{}: {} {}suffices {}{}{}", is_simpler ? "Simpler" : "Limit",
       names.begin()[design - card.designs.begin()], point.is_lower_bound ? "still " : "",
-      fmt::join(ways, ", or "),
-      point.failed_write_batch > 0 ? fmt::format("; batched writes (write_batch={}) are not enough",
-                                                 point.failed_write_batch)
-                                   : "",
+      fmt::join(ways, ", or "), failed_batches_clause(point, card, *design),
       notes.large_keys_store_more ? "; a lasting large key also fills a disk (see `largest`)" : "");
 }
 
