@@ -139,8 +139,13 @@ void describe_move_times(std::span<const RebalanceOperation> operations, Time ru
 
 std::string binding_throttle_text(const TimedMove& move,
                                   const std::function<double(const std::string&)>& value_of) {
-  const double bytes = value_of(move.metric("throttle_bytes"));
+  double bytes = value_of(move.metric("throttle_bytes"));
   if (!(bytes > 0)) return {};
+  // A result has six digits, which turn 24MiB into 25.1658MB.
+  constexpr double kMiB = 1 << 20;
+  if (const double whole = kMiB * std::round(bytes / kMiB);
+      number_text(whole) == number_text(bytes))
+    bytes = whole;
   return text_of(Bytes{std::llround(bytes)}) + (value_of(move.metric("at_receiver")) > 0
                                                     ? "/s into a node (receive_throttle)"
                                                     : "/s from a node (throttle)");

@@ -42,6 +42,9 @@ class Limits(MoveTest):
         self.assertEqual((join["throttle_bytes"], join["at_receiver"]), (1e6, 0))
         self.assertFalse({"bottleneck", "serial", "new_writes"} & set(join))
 
+    def test_throttle_is_named_in_its_own_unit(self):
+        self.assertIn("limited by 3MiB/s from a node", self.words("run", GROWS, *JOIN, throttle="3MiB"))
+
     def test_cpu(self):
         self.assert_limit(UNTHROTTLED | {"cluster.node.service.stream": "40us"}, "cpu", DATA / 7 / 1024 * 40e-6,
                           "the CPU cost of streaming, 40us per KiB")
@@ -60,7 +63,8 @@ class Limits(MoveTest):
 
     def test_calls_of_a_migration_tool(self):
         settings = {"throttle": "1GB", "store.rebalance.batch": 1, "cluster.topology.zones": 1,
-                    "cluster.topology.racks": 1, "cluster.network.same_zone": "100us"}
+                    "cluster.topology.racks": 1, "cluster.network.same_zone": "100us",
+                    "cluster.network.same_rack": "100us"}
         self.assert_limit(settings, "handover", DATA / 42 / 1000 * 600e-6, "the calls and handovers")
 
     def test_every_command_names_the_limit(self):
