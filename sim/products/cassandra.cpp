@@ -11,9 +11,8 @@ namespace {
 
 constexpr std::string_view kRule = "Rule of thumb.";
 constexpr std::string_view kScylla =
-    "Rule of thumb: 80 µs of processor time (ScyllaDB's benchmark guide) and an NVMe read.";
-constexpr std::string_view kCassandraWrite =
-    "Rule of thumb for Cassandra: 3,000 to 5,000 writes/s per core.";
+    "Assumed: 80 µs of a physical core (ScyllaDB's benchmark guide) and an NVMe read.";
+constexpr std::string_view kCassandraWrite = "Assumed: 3,000 to 5,000 writes/s per vCPU.";
 
 constexpr auto kCassandraFacts = fact_table({
     {kProductDatabase, R"("cassandra")", "Rules of thumb and borrowed values, not measured."},
@@ -90,7 +89,14 @@ constinit const Database cassandra_preset{
              "A node can't bootstrap while another does (cassandra.consistent.rangemovement in "
              "StorageService.java).",
          .has_serial_joins = true},
-    .streams_at_default_throttle = true};
+    .streams_at_default_throttle = true,
+    .space = {.record_overhead = Bytes{70},
+              .overhead_source = kCassandraRecord,
+              .compaction_reserve = 0.5,
+              .reserve_source =
+                  "Disks should be 50% to 80% full, by compaction strategy (DataStax's manual, "
+                  "Calculating usable disk capacity). The default, size-tiered, needs the most."},
+    .known_error = {.min_ratio = 0.75, .max_ratio = 1.2, .benchmarks = 3}};
 
 constinit const DatabaseProduct cassandra_product{
     .name = "cassandra",

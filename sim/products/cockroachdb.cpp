@@ -130,13 +130,14 @@ constinit const Database cockroachdb_preset{
                 .read_kib = {11us, kCockroachModel},
                 .write_kib = {47us, kCockroachModel},
                 .stream = {30us, "As for cassandra."}},
-    .behavior = {
-        .contention = Contention::row_locks,
-        .election_timeout = Range<Duration>{2s, 4s},
-        .source =
-            "A write intent locks its row until the commit (CockroachDB's manual, Transaction "
-            "Layer). Raft election timeouts are 2 to 4 s (pkg/base/config.go).",
-        .has_leaders = true}};
+    .behavior =
+        {.contention = Contention::row_locks,
+         .election_timeout = Range<Duration>{2s, 4s},
+         .source =
+             "A write intent locks its row until the commit (CockroachDB's manual, Transaction "
+             "Layer). Raft election timeouts are 2 to 4 s (pkg/base/config.go).",
+         .has_leaders = true},
+    .known_error = {.min_ratio = 1.3, .max_ratio = 1.3, .benchmarks = 1}};
 
 constinit const DatabaseProduct cockroachdb_product{
     .name = "cockroachdb",

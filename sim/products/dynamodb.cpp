@@ -32,6 +32,8 @@ constexpr std::string_view kDynamoPartitions =
     "Assumed: DynamoDB chooses the number of partitions from size and throughput.";
 constexpr auto kDynamoFacts = fact_table({
     {kProductDatabase, R"("cassandra")", "Borrowed: DynamoDB's servers can't be measured."},
+    {kRecordOverhead, R"("100B")",
+     "An item's overhead for indexing (Developer Guide, Item sizes and formats)."},
     {kProductStrategy, R"("slots")",
      "The partition key is hashed (DynamoDB Developer Guide, Partitions and data distribution).",
      kDynamoKeepsKeysWhole},

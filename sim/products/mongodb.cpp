@@ -9,8 +9,10 @@ namespace shardsim::product_facts {
 
 namespace {
 
-constexpr std::string_view kMongo =
-    "Measured: a shard of MongoDB 8, rows of 400 bytes with three or four indexes, one client.";
+constexpr std::string_view kMongoPrimary =
+    "Measured: MongoDB 8.3, the primary of three members with 32 clients and no secondary index.";
+constexpr std::string_view kMongoBatch =
+    "Measured: MongoDB 8.3, one client and rows of 400 bytes, minus the cost of their bytes.";
 
 constexpr FactCondition kMongoCompoundKey{"with a sort key",
                                           [](const KeyTraits& keys) { return keys.has_sort_key; },
@@ -85,22 +87,27 @@ constinit const Database mongodb_preset{
     .name = "mongodb",
     .summary = "MongoDB: a member of a shard's replica set",
     .service = {.coordinate = {0us, "Routers coordinate the requests."},
-                .get = {457us, kMongo},
-                .multi_get = {20us, kMongo},
-                .put = {1'438us, kMongo},
-                .multi_put = {43us, kMongo},
+                .get = {291us, kMongoPrimary},
+                .multi_get = {18us, kMongoBatch},
+                .put = {1'000us, kMongoPrimary},
+                .multi_put = {26us, kMongoBatch},
                 .append = kAppend,
-                .scan = {602us, kMongo},
-                .multi_scan = {20us, "As for a get."},
-                .scan_row = {6us, kMongo},
-                .read_kib = {0us, kWithRecord},
-                .write_kib = {0us, kWithRecord},
+                .scan = {420us, kMongoPrimary},
+                .multi_scan = {18us, "As for a get."},
+                .scan_row = {3'900ns, kMongoBatch},
+                .read_kib = {5'300ns, kMongoPrimary},
+                .write_kib = {42us, kMongoPrimary},
                 .stream = {43us, kMoved}},
     .behavior = {.election_timeout = Range<Duration>{10s, 12s},
                  .source = "An election starts after electionTimeoutMillis, 10 s by default, and "
                            "typically ends within 12 s (MongoDB's manual, Replica Set Elections). "
                            "Write conflicts are not modeled.",
-                 .has_leaders = true}};
+                 .has_leaders = true},
+    .space =
+        {.record_overhead = Bytes{87},
+         .overhead_source =
+             "Measured: MongoDB 8.3, with an 8-byte _id, its index and an incompressible value."},
+    .known_error = {.min_ratio = 2.0, .max_ratio = 2.0, .benchmarks = 1}};
 
 constinit const DatabaseProduct mongodb_product{
     .name = "mongodb",

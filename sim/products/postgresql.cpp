@@ -70,7 +70,7 @@ constinit const Database postgresql_preset{
          .read_kib =
              {1'700ns,
               "Measured: PostgreSQL 15, scans of 1,500-byte rows minus those of one column."},
-         .write_kib = {0us, kWithRecord},
+         .write_kib = {7'400ns, "Measured: PostgreSQL 15, incompressible values of 64 KiB."},
          .stream = {7'300ns, kMoved}},
     .behavior = {.contention = Contention::row_locks,
                  .failure_detection = 30s,
@@ -80,7 +80,11 @@ constinit const Database postgresql_preset{
                            "takes 30 s, the default ttl in Patroni's manual.",
                  .has_leaders = true},
     .log = &kPostgresLog,
-    .has_cost_units = true};
+    .has_cost_units = true,
+    .space = {.record_overhead = Bytes{68},
+              .overhead_source =
+                  "Measured: PostgreSQL 15, with a bigint primary key and its index."},
+    .known_error = {.min_ratio = 0.43, .max_ratio = 0.43, .benchmarks = 1}};
 
 constinit const DatabaseProduct postgresql_product{
     .name = "postgresql",

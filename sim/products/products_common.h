@@ -32,6 +32,7 @@ constexpr std::array<ProductFact, N> fact_table(const FactRow (&rows)[N]) {
 }
 
 inline constexpr std::string_view kProductDatabase = "/cluster/node/database";
+inline constexpr std::string_view kRecordOverhead = "/cluster/node/record_overhead";
 inline constexpr std::string_view kProductNodes = "/cluster/nodes";
 inline constexpr std::string_view kProductStrategy = "/store/placement/strategy";
 inline constexpr std::string_view kProductSlots = "/store/placement/slots";

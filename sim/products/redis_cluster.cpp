@@ -73,16 +73,20 @@ constinit const Database redis_preset{
                 .multi_scan = {1'400ns, "As for a get of 1 KiB."},
                 .scan_row = {50ns, "Measured: Redis 7.0.15, LRANGE of 1,000 elements."},
                 .read_kib = {800ns, "Measured: Redis 7.0.15, LRANGE of 300-byte elements."},
-                .write_kib = {0us, kWithRecord},
+                .write_kib = {kCopyInKib.mean, "Measured: Redis 7.0.15, values of 64 KiB."},
                 .stream = {1'700ns, kMoved}},
-    .behavior = {
-        .contention = Contention::shard_per_core,
-        .failure_detection = 15s,
-        .election_timeout = Range<Duration>{500ms, 1s},
-        .source = "One single-threaded process per core. A replica starts its election 0.5 to 1 s "
-                  "after cluster-node-timeout, 15 s by default (Redis cluster specification).",
-        .has_leaders = true,
-        .is_in_memory = true}};
+    .behavior =
+        {.contention = Contention::shard_per_core,
+         .failure_detection = 15s,
+         .election_timeout = Range<Duration>{500ms, 1s},
+         .source = "One single-threaded process per core. A replica starts its election 0.5 to 1 s "
+                   "after cluster-node-timeout, 15 s by default (Redis cluster specification).",
+         .has_leaders = true,
+         .is_in_memory = true},
+    .space = {.record_overhead = Bytes{107},
+              .overhead_source =
+                  "Measured: Redis 7.0.15, with a 16-byte key and a 32-byte string."},
+    .known_error = {.min_ratio = 1.7, .max_ratio = 1.7, .benchmarks = 1}};
 
 constinit const DatabaseProduct redis_cluster_product{
     .name = "redis_cluster",

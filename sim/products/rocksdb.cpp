@@ -32,8 +32,8 @@ constinit const Database rocksdb_preset{
              "and 8.3 µs for the message."},
         .multi_scan = {2'100ns, "As for a get."},
         .scan_row = {1us, kIterator},
-        .read_kib = {0us, kWithRecord},
-        .write_kib = {0us, kWithRecord},
+        .read_kib = {360ns, kCopyingBytes},
+        .write_kib = kCopyInKib,
         .stream = {2'500ns, kMoved}}};
 
 }  // namespace shardsim::product_facts

@@ -10,7 +10,9 @@ namespace shardsim::product_facts {
 namespace {
 
 constexpr std::string_view kScyllaCpu =
-    "Rule of thumb: 12,500 operations/s per core (ScyllaDB's benchmark guide).";
+    "Rule of thumb: 12,500 operations/s of up to 1 KB per physical core, or two vCPUs (ScyllaDB "
+    "manual, Maximizing Scylla Performance), minus the cost of 1 KiB.";
+constexpr Cost kScyllaKib{8us, "Assumed: as for stream."};
 constexpr std::string_view kWithOperation = "Included in the cost of an operation.";
 
 constexpr auto kScyllaFacts = fact_table({
@@ -70,21 +72,29 @@ constinit const Database scylladb_preset{
     .name = "scylladb",
     .summary = "ScyllaDB: Cassandra's data model, with one shard per core",
     .service = {.coordinate = {0us, kWithOperation},
-                .get = {80us, kScyllaCpu},
-                .multi_get = {80us, kPartitionsApart},
-                .put = {80us, kScyllaCpu},
-                .multi_put = {80us, kPartitionsApart},
+                .get = {152us, kScyllaCpu},
+                .multi_get = {152us, kPartitionsApart},
+                .put = {152us, kScyllaCpu},
+                .multi_put = {152us, kPartitionsApart},
                 .append = kAppend,
-                .scan = {80us, "Same as a get."},
-                .multi_scan = {80us, kPartitionsApart},
+                .scan = {152us, "Same as a get."},
+                .multi_scan = {152us, kPartitionsApart},
                 .scan_row = {1us, kIterator},
-                .read_kib = {0us, kWithOperation},
-                .write_kib = {0us, kWithOperation},
-                .stream = {30us, "As for cassandra."}},
+                .read_kib = kScyllaKib,
+                .write_kib = kScyllaKib,
+                .stream = {8us,
+                           "Upper bound: nodes with 8 vCPUs migrated tablets at 1 GB/s, limited by "
+                           "their disks (github.com/scylladb/scylladb/issues/25667)."}},
     .behavior = {.contention = Contention::shard_per_core,
                  .reads_only_from_quorum = true,
                  .source = "Each partition belongs to one core (ScyllaDB's shard-per-core "
-                           "architecture). Reads contact replicas as in Cassandra."}};
+                           "architecture). Reads contact replicas as in Cassandra."},
+    .space = {.record_overhead = Bytes{70},
+              .overhead_source = "Assumed: as for cassandra, whose SSTable format it uses.",
+              .compaction_reserve = 0.3,
+              .reserve_source = "Disks should be 70% full with the default, incremental compaction "
+                                "(ScyllaDB manual, System Requirements)."},
+    .known_error = {.min_ratio = 0.94, .max_ratio = 0.94, .benchmarks = 1}};
 
 constinit const DatabaseProduct scylladb_product{
     .name = "scylladb",

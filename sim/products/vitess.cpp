@@ -1,5 +1,6 @@
 #include <array>
 
+#include "sim/products/common_costs.h"
 #include "sim/products/common_omissions.h"
 #include "sim/products/product_list.h"
 #include "sim/products/product_rules.h"
@@ -9,8 +10,28 @@ namespace shardsim::product_facts {
 
 namespace {
 
+constexpr std::string_view kTabletRule =
+    "Rule of thumb: MySQL and vttablet take two thirds of one CPU per 1,000 queries/s (Vitess "
+    "manual, Planning), minus the cost of 1 KiB.";
+constexpr std::string_view kAsPostgres = "As for postgresql.";
+constexpr std::string_view kInnoDbRecord =
+    "InnoDB's record header, transaction ID and roll pointer, without the key or free space in "
+    "pages (MySQL manual, InnoDB Row Formats).";
+
+// The tablets' costs would saturate released scenarios, and the overheads of SQL statements are
+// multiples of PostgreSQL's read.
+constexpr FactCondition kInProblems{"with a challenge, except in the system table",
+                                    [](const KeyTraits& config) { return config.has_challenge; }};
+constexpr FactCondition kOutsideProblems{
+    "without a challenge, or in the system table",
+    [](const KeyTraits& config) { return !config.has_challenge; }};
+
 constexpr auto kVitessFacts = fact_table({
-    {kProductDatabase, R"("postgresql")", "Borrowed: there are no measurements of MySQL."},
+    {kProductDatabase, R"("vitess")",
+     "The provisioning rule that also gives vtgate's costs, not measured.", kInProblems},
+    {kProductDatabase, R"("postgresql")",
+     "Borrowed: there are no measurements of MySQL. These costs lack vttablet.", kOutsideProblems},
+    {kRecordOverhead, R"("18B")", kInnoDbRecord},
     {kProductNodes, kFourShards, kAssumedFact},
     {kProductStrategy, R"("slots")",
      "A shard is a range of hashed keyspace IDs (Vitess manual, Sharding)."},
@@ -87,10 +108,34 @@ constexpr ProductRules kVitessRules{
 
 }  // namespace
 
+constinit const Database vitess_preset{
+    .name = "vitess",
+    .summary = "Vitess: a tablet, which is MySQL with its vttablet",
+    .service = {.coordinate = {0us, "Routers coordinate the requests."},
+                .get = {665us, kTabletRule},
+                .multi_get = {10us, kAsPostgres},
+                .put = {659us, kTabletRule},
+                .multi_put = {7'300ns, kAsPostgres},
+                .append = kAppend,
+                .scan = {665us, "Same as a get."},
+                .multi_scan = {10us, kAsPostgres},
+                .scan_row = {540ns, kAsPostgres},
+                .read_kib = {1'700ns, kAsPostgres},
+                .write_kib = {7'400ns, kAsPostgres},
+                .stream = {7'300ns, kAsPostgres}},
+    .behavior = {.contention = Contention::row_locks,
+                 .failure_detection = 6s,
+                 .min_sync_backups = 1,
+                 .source = "Row locks and commits are assumed to be as in PostgreSQL. VTOrc starts "
+                           "a failover within 6 s, by its default poll intervals.",
+                 .has_leaders = true},
+    .space = {.record_overhead = Bytes{18}, .overhead_source = kInnoDbRecord}};
+
 constinit const DatabaseProduct vitess_product{
     .name = "vitess",
     .summary = "Vitess: MySQL shards behind vtgate",
     .facts = kVitessFacts,
+    .own_database = "vitess",
     .refused_systems = kLogSystem,
     .why_refused = kIsNoLog,
     .omissions = kVitessOmissions,

@@ -127,7 +127,8 @@ class ProductDefaults {
             .has_consistent_reads = (!reads.empty() && reads != "follower") ||
                                     (consistent != nullptr && consistent->boolean),
             .has_capacity = value_at(config_, "/store/capacity") != nullptr,
-            .has_challenge = value_at(config_, "/challenge/name") != nullptr};
+            .has_challenge = value_at(config_, "/challenge/name") != nullptr &&
+                             text_at(config_, "/system") != "table"};
   }
 
   bool applies(const ProductFact& fact) const {

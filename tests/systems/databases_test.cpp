@@ -86,7 +86,8 @@ TEST(CostsOfAMessage, InvalidValuesAreRejectedWithSourceLocation) {
   EXPECT_EQ(error(R"({ "cluster": { "node": { "database": "redsi" } } })"),
             "c.json:1: /cluster/node/database: there is no \"redsi\"; one of \"cassandra\", "
             "\"redis\", \"postgresql\", \"memcached\", \"rocksdb\", \"kafka\", \"prometheus\", "
-            "\"cockroachdb\", \"scylladb\", \"mongodb\"; did you mean \"redis\"?");
+            "\"cockroachdb\", \"scylladb\", \"mongodb\", \"prometheus_server\", \"vitess\"; "
+            "did you mean \"redis\"?");
   EXPECT_EQ(error(R"({ "cluster": { "node": { "service": { "multi_get": "-1us" } } } })"),
             "c.json:1: /cluster/node/service/multi_get: \"-1us\" is out of range; at least 0");
   EXPECT_EQ(error(R"({ "workload": { "mix": { "multi_get": 1 }, "multi_keys": 0 } })"),
