@@ -54,6 +54,8 @@ constexpr ColumnRole kLogWeightRole{
     .names = "requests request_count hits calls queries ops count cnt n reads views qps rps"};
 /// Before this entry of kLogWeightRole are the names that can only mean requests.
 constexpr std::size_t kFirstGenericWeightName = 6;
+/// Views at a time are that period's requests. Without a time they may be a lifetime total.
+constexpr std::size_t kViewsWeightName = 10;
 constexpr std::size_t kFirstRateWeightName = 11;
 constexpr ColumnRole kReturnedRowsRole{
     .label = "rows read",
@@ -407,6 +409,7 @@ void LogColumns::choose_system_and_column_roles(FileLayout& layout) {
         // Elsewhere a count is a quantity or a reading. Rates at given times don't add up to
         // requests.
         const bool requests = entry < kFirstGenericWeightName ||
+                              (entry == kViewsWeightName && has_timestamp_column()) ||
                               ((table || layout.system == "kv_store") &&
                                (entry < kFirstRateWeightName || !has_timestamp_column()));
         return requests ? needs_numbers(i) : "--weight selects it";
