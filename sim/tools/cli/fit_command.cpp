@@ -220,6 +220,17 @@ int fit_config_to_ycsb(const Session& session, const FitArguments& arguments) {
   return kGood;
 }
 
+/// With --system, even a file of measurements is read as a workload.
+FileProfile profile_or_suggest_calibration(const ProfileRequest& request,
+                                           const Registries& registries) {
+  try {
+    return registries.look_at_file(request);
+  } catch (const UsageError& e) {
+    if (request.system.empty() || !is_measurement(request.file)) throw;
+    throw UsageError(fmt::format("{}. To calibrate costs from it, add --costs", e.what()));
+  }
+}
+
 int run_fit_command(const Session& session, const FitArguments& arguments) {
   if (are_ycsb_workload_files(arguments.files)) return fit_config_to_ycsb(session, arguments);
   if (fit_config_to_sql(session, arguments)) return kGood;
@@ -249,7 +260,7 @@ int run_fit_command(const Session& session, const FitArguments& arguments) {
   ProgressBar progress{session.terminal, arguments.quiet};
   progress.expect({.faster = "a part of the file: head -n 1000000 FILE | shardsim fit -"});
   request.progress = [&](double share) { progress.show(share, 0); };
-  const FileProfile facts = registries.look_at_file(request);
+  const FileProfile facts = profile_or_suggest_calibration(request, registries);
   progress.clear();
   // The file's statistics are printed first, since they help to diagnose a fitting error.
   const Terminal& t = session.terminal;

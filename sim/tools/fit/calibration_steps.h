@@ -156,10 +156,17 @@ SHARDSIM_ALIAS(inline void calibrate_write_ahead_log(const std::vector<MeasuredL
                                                      CalibratedCosts& costs),
                calibrate_write_ahead_log(loads, cores, costs))
 
-/// Whether the operation's name is that of a scan, such as "list" or "LRANGE".
+// Scans (scan_costs.cpp).
+
+/// Whether the operation is a scan of the modeled system, or else is named like one, such as "list"
+/// or "LRANGE".
 bool is_scan_span(const MeasuredSpan& span);
 
-/// Sets the costs of a seek and of a row. The other members of `costs` must be calibrated.
+/// Sets the costs of a seek, a row and a further seek. The other members of `costs` must be
+/// calibrated.
 void calibrate_scans(const Spans& scans, std::uint32_t cores, CalibratedCosts& costs);
+
+/// The mean CPU time of the span's scans at these costs, without waking a core.
+double mean_scan_time_us(const CalibratedCosts& costs, const MeasuredSpan& scans);
 
 }  // namespace shardsim

@@ -244,13 +244,33 @@ HoldoutCheck validate_on_holdout(Spans spans, CalibratedCosts costs, std::uint32
   };
   return {
       .operation = reads ? "reads" : spans[0].operation,
-      .rate = target.rate,
+      .rate = spans[0].access == Access::read_and_write && spans[0].reads.requests > 0
+                  ? target.rate / 2
+                  : target.rate,
       .busy = span_median(spans, [&](const MeasuredSpan& s) { return span_utilization(s, cores); }),
       .busy_predicted = predicted_utilization(costs, target, cores),
       .p50_us = target.p50_us,
       .p50_predicted_us = latency(run.latency.p50),
       .p99_us = span_median(spans, [](const MeasuredSpan& s) { return s.latency.p99; }),
       .p99_predicted_us = latency(run.latency.p99)};
+}
+
+/// Only the CPU time of scans is calibrated, so their latencies are not predicted.
+HoldoutCheck validate_scans_on_holdout(const Spans& scans, const CalibratedCosts& costs,
+                                       std::uint32_t cores) {
+  const MeasuredLoad target{.rate = span_median(scans, &MeasuredSpan::rate),
+                            .mean_us = span_median(scans, [&](const MeasuredSpan& s) {
+                              return mean_scan_time_us(costs, s);
+                            })};
+  return {
+      .operation = scans[0].operation,
+      .rate = target.rate,
+      .busy = span_median(scans, [&](const MeasuredSpan& s) { return span_utilization(s, cores); }),
+      .busy_predicted = predicted_utilization(costs, target, cores),
+      .p50_us = kNotMeasured,
+      .p50_predicted_us = kNotMeasured,
+      .p99_us = kNotMeasured,
+      .p99_predicted_us = kNotMeasured};
 }
 
 /// The measurements at a CPU utilization low enough for stable latencies; all if none is.
@@ -294,10 +314,13 @@ CalibratedCosts calibrate_from_cpu_time(const Spans& spans, std::uint32_t cores)
   calibrate_mean_costs(spans, cores, costs);
   calibrate_latency_distribution(steady_load_spans(spans, costs, cores), cores, costs);
   derive_operation_mix_and_rate(spans, costs);
+  double mean_cores = 0;
   for (const MeasuredSpan& s : spans) {
+    mean_cores += span_utilization(s, 1) / static_cast<double>(spans.size());
     costs.least_busy = std::min(costs.least_busy, span_utilization(s, cores));
     costs.most_busy = std::max(costs.most_busy, span_utilization(s, cores));
   }
+  if (mean_cores > 0) costs.background_share = costs.background / mean_cores;
   return costs;
 }
 
@@ -320,7 +343,8 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
   Spans scans = by_latency ? Spans{} : spans;
   std::erase_if(scans, std::not_fn(is_scan_span));
   // If there is nothing else, scans stand for the other requests too.
-  if (!scans.empty() && scans.size() < used) std::erase_if(spans, is_scan_span);
+  const bool are_scans_apart = !scans.empty() && scans.size() < used;
+  if (are_scans_apart) std::erase_if(spans, is_scan_span);
   Spans lower = spans;
   const std::vector<Spans> highest = hold_out_highest_loads(lower);
   CalibratedCosts costs = calibrate(spans, cores);
@@ -332,10 +356,14 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
                      ": latency hardly rises with load, so service time can't be separated from "
                      "network time; measure up to a higher load, or add the server's CPU time");
   }
-  if (highest.empty()) return costs;
-  const CalibratedCosts without = calibrate(lower, cores);
+  CalibratedCosts without = highest.empty() ? costs : calibrate(lower, cores);
   for (const Spans& s : highest)
     costs.held_out.push_back(validate_on_holdout(s, without, cores, registries));
+  if (!are_scans_apart) return costs;
+  const std::vector<Spans> highest_scans = hold_out_highest_loads(scans);
+  calibrate_scans(scans, cores, without);
+  for (const Spans& s : highest_scans)
+    costs.held_out.push_back(validate_scans_on_holdout(s, without, cores));
   return costs;
 }
 

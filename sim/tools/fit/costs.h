@@ -93,6 +93,10 @@ struct CalibratedCosts {
   CalibratedPauses pauses{};
   CostEstimate scan{};  ///< the seek; unknown without measured scans
   CostEstimate scan_row{};
+  CostEstimate further_seek{};  ///< each seek of a scan after the first
+  /// Scans had several seeks, but in proportion to their rows, so `scan_row` includes their cost.
+  bool rows_include_seeks{};
+  double background_share{};  ///< `background` over the mean CPU use of the measurements used
 };
 
 /// Calibrates request costs. Mean costs are fitted to the CPU time at 20% to 90% utilization: on an

@@ -11,7 +11,9 @@
 #include "sim/config/readable.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/fit/calibration_warnings.h"
 #include "sim/tools/fit/fit_problem.h"
+#include "sim/tools/fit/measured_system.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
 
@@ -31,6 +33,15 @@ JsonValue mean_cost_setting(double us) { return cost_setting(std::max(us, 0.001)
 /// A scanned row took 0.4% to 9% of a get on Redis and PostgreSQL, depending on its size.
 constexpr double kAssumedRowsPerGet = 50;
 
+JsonValue further_seek_setting(const CalibratedCosts& costs, double first_seek_us) {
+  if (const CostEstimate& own = costs.further_seek; own.known)
+    return with_comment(cost_setting(own.us), confidence_interval_comment(own));
+  if (costs.rows_include_seeks) return with_comment(cost_setting(0), "included in scan_row");
+  if (costs.reads.record.known)
+    return with_comment(cost_setting(costs.reads.record.us), "as multi_get");
+  return with_comment(cost_setting(first_seek_us), "as scan: no batched reads were measured");
+}
+
 void append_scan_service_times(const CalibratedCosts& costs, JsonMembers& service) {
   const CalibratedWork& reads = costs.reads.request.known ? costs.reads : costs.writes;
   const auto comment = [&](const CostEstimate& cost) {
@@ -42,10 +53,7 @@ void append_scan_service_times(const CalibratedCosts& costs, JsonMembers& servic
   service.emplace_back("scan",
                        with_comment(json_object({{"exponential", mean_cost_setting(seek_us)}}),
                                     comment(costs.scan)));
-  service.emplace_back(
-      "multi_scan", with_comment(cost_setting(reads.record.known ? reads.record.us : seek_us),
-                                 reads.record.known ? "as multi_get"
-                                                    : "as scan: no batched reads were measured"));
+  service.emplace_back("multi_scan", further_seek_setting(costs, seek_us));
   service.emplace_back("scan_row", with_comment(cost_setting(row_us), comment(costs.scan_row)));
 }
 
@@ -73,7 +81,9 @@ JsonValue calibrated_service_times(const CalibratedCosts& costs) {
                                                         : "as get: no writes were measured"));
     if (work.record.known || (reads ? costs.mix.multi_get : costs.mix.multi_put) > 0)
       add("multi_" + request, work.record);
-    add(reads ? "read_kib" : "write_kib", work.kib);
+    // Scans are charged `read_kib` too, but their measured costs already include their bytes.
+    const bool only_scans_read = reads && !measured && costs.scan.known;
+    add(reads ? "read_kib" : "write_kib", only_scans_read ? CostEstimate{} : work.kib);
   }
   append_scan_service_times(costs, service);
   return json_object(std::move(service));
@@ -110,6 +120,22 @@ JsonValue calibrated_node(const CalibratedCosts& costs, std::uint32_t cores,
   add("service", calibrated_service_times(costs),
       "Service times, calibrated from " + measurement_files);
   return json_object(std::move(node));
+}
+
+/// What a system's design problem gets. `costs` must be in `unit`; see costs_in_unit().
+JsonMembers calibrated_problem_settings(const CalibratedCosts& costs, const RecordUnit& unit,
+                                        std::uint32_t cores, const std::string& measurement_files) {
+  JsonValue node = calibrated_node(costs, cores, measurement_files);
+  if (unit.size_in_value.count > 0) {
+    set_value(node, "/service/multi_put",
+              with_comment(cost_setting(0), fmt::format("{}s cost write_kib", unit.name)));
+  }
+  if (unit.is_appended) set_value(node, "/service/append", *value_at(node, "/service/put"));
+  JsonValue settings = json_object({{"cluster", json_object({{"node", node}})}});
+  const JsonValue* further = value_at(node, "/service/multi_put");
+  if (further != nullptr && !unit.further_write_setting.empty())
+    set_value(settings, unit.further_write_setting, *further);
+  return std::move(settings.members);
 }
 
 JsonValue calibrated_network(const CalibratedWork& usual) {
@@ -164,20 +190,27 @@ JsonValue calibrated_workload(const CalibratedCosts& costs, double rate, double&
                       {"value_size", json_string(fmt::format("{:.0f}B", bytes))}});
 }
 
-DataTable calibrated_costs_table(const CalibratedCosts& costs) {
+DataTable calibrated_costs_table(const CalibratedCosts& costs, const RecordUnit& unit) {
   DataTable table{{{"cost"}, {"mean", Align::right}, {"±", Align::right}, {"setting"}}};
-  const auto add = [&](const char* what, const CostEstimate& cost, const char* setting) {
+  const auto add = [&](const std::string& what, const CostEstimate& cost,
+                       const std::string& setting) {
     if (!cost.known) return;
     table.rows.push_back({what, cost_text(cost.us), half_width_text(cost.within_us), setting});
   };
   add("read request", costs.reads.request, "get");
-  add("per further record read", costs.reads.record, "multi_get");
+  add(fmt::format("per further {} read", unit.name), costs.reads.record, "multi_get");
   add("per KiB read", costs.reads.kib, "read_kib");
   add("seek of a scan", costs.scan, "scan");
+  add("per further seek", costs.further_seek, "multi_scan");
   add("per row scanned", costs.scan_row, "scan_row");
-  add("write request", costs.writes.request, "put");
-  add("per further record written", costs.writes.record, "multi_put");
-  add("per KiB written", costs.writes.kib, "write_kib");
+  const std::string further{unit.further_write_setting};
+  add("write request", costs.writes.request, unit.is_appended ? "put, append" : "put");
+  add(fmt::format("per further {} written", unit.name), costs.writes.record,
+      further.empty() ? "multi_put" : further.substr(further.rfind('/') + 1));
+  const std::int64_t size = unit.size_in_value.count;
+  add(size > 0 ? fmt::format("per KiB written ({} {}s)", 1024 / size, unit.name)
+               : "per KiB written",
+      costs.writes.kib, "write_kib");
   add("waking an idle core", costs.wake, "wake");
   add("log flush", costs.log.flush, "log");
   if (costs.pauses.share > 0) {
@@ -305,8 +338,14 @@ SimulatedCosts simulate_node_latency(const CalibratedCosts& costs, std::uint32_t
 Document write_calibrated_config(const CostChoices& choices, const Registries& registries) {
   const std::string files = join_with_commas(choices.measured.files);
   MeasurementNotes notes;
-  const std::vector<MeasuredSpan> spans = read_measurements(choices.measured, notes);
+  const MeasuredSystem system =
+      measured_system(choices.system, fitted_problem_path(choices.config), registries);
+  MeasuredFiles measured = choices.measured;
+  measured.operations = system.operations;
+  std::vector<MeasuredSpan> spans = read_measurements(measured, notes);
+  count_as_operations_of(system, measured.writes, spans, notes);
   const CalibratedCosts costs = calibrate_costs(spans, choices.cores, files, registries);
+  const CalibratedCosts own_costs = costs_in_unit(system.unit, costs);
   const double digits = costs.rate < 1000 ? 1000 : 1;
   const std::string text = one_node_config(
       costs, choices.cores,
@@ -320,7 +359,7 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   for (const auto& [label, value] : notes.values) doc.value(label, value);
   doc.blank_line().text("Calibrated from " + describe_calibration_inputs(costs, choices.cores) +
                         ".");
-  doc.blank_line().table(calibrated_costs_table(costs)).blank_line();
+  doc.blank_line().table(calibrated_costs_table(own_costs, system.unit)).blank_line();
   if (!costs.scan.known) {
     doc.text(fmt::format(
                  "No scans were measured, so their costs are derived: a seek costs one get, and so "
@@ -337,6 +376,8 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
                  "from the lower loads)");
   if (!costs.held_out.empty()) doc.table(holdout_error_table(costs));
   doc.blank_line();
+  for (const std::string& warning : calibration_warnings(costs, system))
+    doc.warning(warning, Verbosity::quiet).blank_line();
   if (!choices.quiet && !choices.rate && !costs.by_latency) {
     const MetricValues run = simulate(*config.first, {}).metrics;
     doc.text(fmt::format("CPU utilization at {}: {} simulated, {} measured",
@@ -346,13 +387,9 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   doc.summary(fmt::format("Wrote {}: one node with these costs", choices.config))
       .verbatim("  shardsim run " + quote_for_shell(choices.config))
       .verbatim("  shardsim capacity " + quote_for_shell(choices.config));
-  JsonValue node = calibrated_node(costs, choices.cores, files);
-  // This problem assumes a cost of its own for appends.
-  if (choices.system == "analytics")
-    set_value(node, "/service/append", *value_at(node, "/service/put"));
-  return doc.append(write_fitted_problem(choices.config,
-                                         choices.system.empty() ? "kv_store" : choices.system,
-                                         {{"cluster", json_object({{"node", node}})}}));
+  return doc.append(write_fitted_problem(
+      choices.config, system.name,
+      calibrated_problem_settings(own_costs, system.unit, choices.cores, files)));
 }
 
 }  // namespace shardsim

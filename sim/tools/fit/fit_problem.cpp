@@ -11,13 +11,20 @@
 
 namespace shardsim {
 
+bool has_design_problem(const std::string& system, const std::string& extending_file) {
+  const std::string problem = built_in_config_to_extend(system, extending_file);
+  return !problem.empty() && is_built_in_config_of_problem(problem, read_config_text(problem));
+}
+
+std::string fitted_problem_path(const std::string& config) {
+  return std::filesystem::path{config}.replace_extension(".problem.json").string();
+}
+
 Document write_fitted_problem(const std::string& config, const std::string& system,
                               JsonMembers settings) {
-  const std::string file =
-      std::filesystem::path{config}.replace_extension(".problem.json").string();
-  const std::string problem = built_in_config_to_extend(system, file);
+  const std::string file = fitted_problem_path(config);
   std::error_code unknown;
-  if (problem.empty() || !is_built_in_config_of_problem(problem, read_config_text(problem)) ||
+  if (!has_design_problem(system, file) ||
       !std::filesystem::is_regular_file(std::filesystem::symlink_status(config, unknown)))
     return {};
   constexpr const char* kWrittenByFit =

@@ -105,7 +105,8 @@ std::vector<Spans> hold_out_highest_loads(Spans& spans) {
   std::map<std::string, Spans> by_operation;
   for (const MeasuredSpan& s : spans) {
     const double records = (s.reads.records + s.writes.records) / s.requests();
-    by_operation[fmt::format("{}/{:.1f}", s.operation, records)].push_back(s);
+    by_operation[fmt::format("{}/{:.1f}/{:.1f}", s.operation, records, s.seeks / s.requests())]
+        .push_back(s);
   }
   std::vector<Spans> taken;
   spans.clear();

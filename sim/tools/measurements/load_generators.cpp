@@ -40,6 +40,7 @@ std::vector<MeasuredSpan> read_locust_stats(MeasuredTable& table, const Measured
   while (table.read_next_row()) {
     const MeasuredSpan row = table.row_as_time_interval(options.writes);
     if (!(row.requests() > 0)) continue;
+    if (!is_locust_total_row(table)) notes.add_operation(row.operation, row.writes.requests > 0);
     if (!in_run) {
       runs.push_back(row);
     } else if (!is_locust_total_row(table)) {

@@ -59,7 +59,7 @@ Names split_column_name_into_words(std::string name) {
 }
 
 /// Indexed by MeasuredRole.
-constexpr std::array<std::string_view, 21> kMeasuredRoleLabels{"",
+constexpr std::array<std::string_view, 22> kMeasuredRoleLabels{"",
                                                                "",
                                                                "time",
                                                                "duration",
@@ -79,11 +79,14 @@ constexpr std::array<std::string_view, 21> kMeasuredRoleLabels{"",
                                                                "size",
                                                                "operation",
                                                                "filter",
-                                                               "time of day"};
+                                                               "time of day",
+                                                               "seeks"};
 
 std::string_view measured_role_label(Role role) {
   return kMeasuredRoleLabels[static_cast<std::size_t>(role)];
 }
+
+bool is_text_role(Role role) { return role >= Role::operation && role <= Role::time_of_day; }
 
 std::string_view cli_option_for_role(Role role) {
   return role == Role::time        ? "--time"
@@ -218,6 +221,7 @@ MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
       Words{Role::throughput, " throughput goodput tps rps qps done "},
       Words{Role::rate, " rate load "},
       Words{Role::records, " record row "},
+      Words{Role::seeks, " seek "},
       Words{Role::operation,
             " operation op method action command verb query statement test label type "},
   };
@@ -240,7 +244,9 @@ MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
 }
 
 MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& options)
-    : reader_(file, file, "table of measurements", {}), file_(file) {
+    : reader_(file, file, "table of measurements", {}),
+      file_(file),
+      operations_(options.operations) {
   const Names& names = reader_.column_names();
   for (const std::string& name : names) {
     std::string letters = lower_case(name);
@@ -257,6 +263,7 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
     if (has_column(role) && !has_column(wanted)) columns_[column_index_of(role)].role = wanted;
   };
   if (!rows_are_time_intervals()) {
+    if (has_column(Role::seeks)) columns_[column_index_of(Role::seeks)].role = Role::none;
     if (!has_column(Role::processor))
       reassign(Role::length, Role::latency);  // a request's own duration
   } else if (has_column(Role::latency) && columns_[column_index_of(Role::latency)].seconds > 0) {
@@ -356,7 +363,7 @@ void MeasuredTable::infer_formats_from_first_rows() {
     const auto fields = reader_.fields();
     for (std::size_t i = 0; i < std::min(fields.size(), columns_.size()); ++i) {
       Column& column = columns_[i];
-      if (column.role >= Role::operation) continue;
+      if (is_text_role(column.role)) continue;
       const std::string_view text = trimmed_field(fields[i]);
       const std::size_t end = text.find_last_of("0123456789") + 1;
       const bool number = end > 0 && text.find_first_not_of("0123456789.,eE+- '") >= end;
@@ -427,7 +434,7 @@ bool MeasuredTable::read_next_row() {
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Role role = columns_[i].role;
     const std::string_view text = trimmed_field(reader_.fields()[i]);
-    if (role <= Role::time || role >= Role::operation || !text.starts_with('-')) continue;
+    if (role <= Role::time || is_text_role(role) || !text.starts_with('-')) continue;
     if (text.find_first_of("0123456789") != 1) continue;
     throw UsageError(fmt::format("{}, line {}: \"{}\" is {}, but measurements can't be negative",
                                  file_, reader_.line_number(), reader_.column_names()[i], text));
@@ -469,8 +476,9 @@ void MeasuredTable::throw_if_columns_unusable() const {
                       "or cpu_percent",
                       file_, name));
     }
-    if (c.role < Role::latency || c.role > Role::processor_share || c.has_numbers) continue;
-    if (c.word.empty()) continue;
+    const bool needs_numbers =
+        (c.role >= Role::latency && c.role <= Role::processor_share) || c.role == Role::seeks;
+    if (!needs_numbers || c.has_numbers || c.word.empty()) continue;
     throw UsageError(fmt::format("{}: the column \"{}\" has no numbers, but \"{}\"", file_,
                                  reader_.column_names()[i], field_excerpt(c.word)));
   }
@@ -546,8 +554,10 @@ MeasuredSpan MeasuredTable::row_as_time_interval(bool unknown_is_write) {
   MeasuredWork work{
       .requests = requests, .records = number(Role::records, requests), .kib = size_kib()};
   if (std::isnan(work.records)) work.records = requests;
-  // A record count below the request count is per request.
+  span.seeks = number(Role::seeks);
+  // A count below the request count is per request.
   if (work.records < requests) work.records *= requests;
+  if (span.seeks < requests) span.seeks *= requests;
   // A value_size is that of one record and a mean that of one request; bytes are the row's total.
   if (work.kib > 0) {
     const Names words = split_into_words(column_name(Role::size));
@@ -558,7 +568,7 @@ MeasuredSpan MeasuredTable::row_as_time_interval(bool unknown_is_write) {
       work.kib *= requests;
     }
   }
-  (is_write_operation(span.operation, unknown_is_write) ? span.writes : span.reads) = work;
+  (is_write_among(span.operation, operations_, unknown_is_write) ? span.writes : span.reads) = work;
   span.latency = {.mean = duration_s(Role::mean) * 1e6,
                   .p50 = duration_s(Role::p50) * 1e6,
                   .p90 = duration_s(Role::p90) * 1e6,

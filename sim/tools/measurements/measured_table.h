@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,7 @@ enum class MeasuredRole : std::uint8_t {
   operation,
   filter,       ///< decides which rows count
   time_of_day,  ///< joined with the date in the time column
+  seeks,
 };
 
 /// A program whose output is recognized by its exact header.
@@ -166,6 +168,7 @@ class MeasuredTable {
   MeasuredBy program_{};
   std::map<Role, std::size_t> ties_;  ///< by role, a column whose name is as good as the winner's
   SkippedRows skipped_;
+  std::span<const Operation> operations_;
 };
 
 }  // namespace shardsim

@@ -2,9 +2,14 @@
 
 #include <cstdint>
 #include <limits>
+#include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
+
+#include "sim/cluster/workload.h"
 
 namespace shardsim {
 
@@ -43,6 +48,8 @@ struct MeasuredSpan {
   MeasuredLatency write_latency{};
   bool steady{true};                ///< false if a request log shows a change of load
   double done_per_s{kNotMeasured};  ///< throughput, if the file has it beside the offered load
+  double seeks{kNotMeasured};       ///< the total over all requests, if they are scans
+  std::optional<Access> access{};   ///< set if the operation is one of the modeled system
 
   double requests() const { return reads.requests + writes.requests; }
   double rate() const { return requests() / seconds; }
@@ -60,6 +67,15 @@ struct MeasuredFiles {
   /// Give each operation of a log its own spans, and keep spans without a request count. Otherwise
   /// a span has all requests of its time.
   bool apart{};
+  /// The operations of the modeled system. The kind of any other is inferred from its name.
+  std::span<const Operation> operations{};
+};
+
+/// An operation that a file names.
+struct MeasuredOperation {
+  std::string name{};
+  bool is_write{};
+  bool operator==(const MeasuredOperation&) const = default;
 };
 
 /// Whether a file has latencies or CPU time, and is not a trace of keys.
@@ -70,9 +86,11 @@ struct MeasurementNotes {
   /// Labeled lines: the columns of each file, skipped rows and assumptions.
   std::vector<std::pair<std::string, std::string>> values{};
   std::vector<std::string> warnings{};
+  std::vector<MeasuredOperation> operations{};  ///< in the order of their first appearance
 
-  /// add() and warn() ignore duplicates.
+  /// These three ignore duplicates.
   void add(const std::string& label, const std::string& text);
+  void add_operation(std::string_view name, bool is_write);
   void warn(const std::string& text);
   /// Warns if more than 1% of a file's requests failed.
   void warn_of_failures(const std::string& file, double failed, double succeeded);

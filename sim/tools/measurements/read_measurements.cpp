@@ -169,6 +169,11 @@ class MeasurementReader {
     for (const std::string& rows : skipped.describe_by_cause())
       notes_.add("Skipped", file + ": " + rows);
   }
+  bool classify_as_write(std::string_view operation) {
+    const bool is_write = is_write_among(operation, options_.operations, options_.writes);
+    notes_.add_operation(operation, is_write);
+    return is_write;
+  }
   void read_pgbench(LineReader& lines);
   void read_web_log(LineReader& lines);
   void read_table(MeasuredTable& table, const std::string& file);
@@ -219,7 +224,7 @@ void MeasurementReader::read_web_log(LineReader& lines) {
       continue;
     }
     if (found->whole) min_latency = std::min(min_latency, found->request.latency_us);
-    found->request.writes = is_write_operation(found->method, options_.writes);
+    found->request.writes = classify_as_write(found->method);
     found->request.operation = log.find_or_add_operation(found->method);
     log.requests.push_back(found->request);
   }
@@ -314,7 +319,7 @@ void MeasurementReader::read_per_request_rows(MeasuredTable& table) {
       continue;
     }
     const std::uint32_t index = read.find_or_add_operation(operation);
-    if (index == writes.size()) writes.push_back(is_write_operation(operation, options_.writes));
+    if (index == writes.size()) writes.push_back(classify_as_write(operation));
     read.requests.push_back(
         {.time_s = time,
          .latency_us = static_cast<float>(latency_us),
@@ -368,6 +373,8 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
       const bool counted = span.seconds > 0 && (span.requests() > 0 || options_.apart);
       if (!counted) table.skip_row("no requests");
       if (table.is_summary_row() && !spans.empty()) table.skip_row("a total of other rows");
+      if (counted && !table.is_summary_row())
+        notes_.add_operation(span.operation, span.writes.requests > 0);
       if (span.seconds > 0) (table.is_summary_row() ? totals : spans).push_back(std::move(span));
     }
     if (spans.empty()) spans = std::move(totals);
@@ -444,6 +451,12 @@ bool is_measurement(const std::string& file) {
 
 void MeasurementNotes::add(const std::string& label, const std::string& text) {
   if (std::ranges::count(values, std::pair{label, text}) == 0) values.emplace_back(label, text);
+}
+
+void MeasurementNotes::add_operation(std::string_view name, bool is_write) {
+  MeasuredOperation operation{std::string{name}, is_write};
+  if (!name.empty() && std::ranges::count(operations, operation) == 0)
+    operations.push_back(std::move(operation));
 }
 
 void MeasurementNotes::warn(const std::string& text) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <span>
 
+#include "sim/config/text.h"
 #include "sim/records/operation_names.h"
 
 namespace shardsim {
@@ -183,6 +184,19 @@ bool has_evenly_spaced_requests(const RequestsLog& log) {
 bool is_write_operation(std::string_view operation, bool default_answer) {
   const OperationEffect effect = classify_operation_by_name(operation);
   return effect == OperationEffect::unknown ? default_answer : effect != OperationEffect::read;
+}
+
+const Operation* operation_with_name(std::string_view name, std::span<const Operation> operations) {
+  const auto found = std::ranges::find_if(
+      operations, [&](const Operation& o) { return equal_ignoring_case(o.name, name); });
+  return found == operations.end() ? nullptr : &*found;
+}
+
+bool is_write_among(std::string_view name, std::span<const Operation> operations,
+                    bool default_answer) {
+  const Operation* known = operation_with_name(name, operations);
+  if (known == nullptr) return is_write_operation(name, default_answer);
+  return known->access == Access::write || known->access == Access::read_and_write;
 }
 
 }  // namespace shardsim

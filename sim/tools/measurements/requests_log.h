@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +44,13 @@ bool has_evenly_spaced_requests(const RequestsLog& log);
 /// Whether an operation writes (see classify_operation_by_name()); `default_answer` if that is
 /// unknown.
 bool is_write_operation(std::string_view operation, bool default_answer);
+
+/// The first of `operations` with this name, ignoring case; null if there is none.
+const Operation* operation_with_name(std::string_view name, std::span<const Operation> operations);
+
+/// As is_write_operation(), but the access type of one of `operations` takes precedence.
+bool is_write_among(std::string_view name, std::span<const Operation> operations,
+                    bool default_answer);
 
 inline constexpr auto& spans_of SHARDSIM_ALIAS_OF(split_log_into_time_intervals);
 inline constexpr auto& count_in SHARDSIM_ALIAS_OF(add_logged_requests_to_intervals);

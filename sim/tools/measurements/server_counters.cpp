@@ -134,6 +134,7 @@ std::vector<CounterSnapshot> read_redis_info(LineReader& lines, MeasurementNotes
     MeasuredWork& work = is_redis_script(command)             ? scripts.back()
                          : is_write_operation(command, false) ? now.writes
                                                               : now.reads;
+    if (!is_redis_script(command)) notes.add_operation(command, &work == &now.writes);
     work.requests += leading_number(value.substr(6));
     work.busy_s += leading_number(value.substr(usec + 5)) * 1e-6;
     now.writes.records = now.writes.requests;
