@@ -13,7 +13,9 @@ DESIGNS = {"kv_store": "ring", "time_series": "device", "feed": "hybrid", "video
 PRODUCTS = "generic cassandra citus cockroachdb dynamodb mongodb scylladb vitess".split()
 # By their released rules, stating the first setting changes the default of the others, so they are restated together.
 DEPENDENTS = {"/cluster/node/service/put": ["/cluster/node/service/append"],
+              "/cluster/node/database": ["/cluster/node/service/append"],
               "/feed/followers/exponent": ["/feed/followers/mean"],
+              "/feed/followers/mean": ["/feed/followers/exponent"],
               "/store/placement/partitions": ["/store/placement/partition_size",
                                               "/store/placement/load_splits_per_core"]}
 
