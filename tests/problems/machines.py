@@ -73,7 +73,8 @@ class Machines(CommandTest):
 
     def test_size_that_space_limits_gives_the_nodes_with_a_reserve_for_compaction(self):
         text = self.size("kv_store", "ring", product="cassandra", rate="1k", data_size="40TB", disk="4TB", vnodes=256)
-        self.assertRegex(text, "on 15 nodes .* Compaction: about 24 nodes leave the 50% of each disk")
+        # 40 TB take 12.5 disks at 80%, and 20 at 50%; three zones round up.
+        self.assertRegex(text, "on 15 nodes .* Compaction: about 21 nodes leave the 50% of each disk")
         self.assertNotIn("Accuracy", text)
 
     def test_default_memory_of_series_warns_and_a_stated_one_fails(self):

@@ -143,6 +143,18 @@ class CostRows {
   std::set<std::string> addresses_;
 };
 
+std::string space_rows(const SpaceNeeds& space) {
+  const auto row = [](const char* name, const std::string& value, std::string_view source) {
+    return source.empty()
+               ? ""
+               : fmt::format("| {} | {} | {} |\n", name, value, escape_cell(std::string{source}));
+  };
+  return row("record_overhead", text_of(space.record_overhead), space.overhead_source) +
+         row("series_memory", text_of(space.series_memory), space.series_source) +
+         row("reserve for compaction", fmt::format("{:g}%", 100 * space.compaction_reserve),
+             space.reserve_source);
+}
+
 /// One section per database, with its defaults for cluster.node.service and cluster.node.log.
 std::string database_sections() {
   std::string all =
@@ -165,6 +177,7 @@ std::string database_sections() {
       all += rows.row("log.flush", log->flush) + rows.row("log.stall", log->stall) +
              rows.row("log.stall_every", log->stall_every);
     }
+    all += space_rows(d.space);
   }
   return all;
 }
