@@ -138,12 +138,15 @@ void TimeSeriesConfig::describe_ingestion_settings(Fields& settings) {
       "/cluster/node/database, if known. These defaults only warn; a stated size can fail a "
       "design.",
       {Bytes{0}, Bytes{1'000'000'000}});
-  auto_series_per_core.set(preset == 0 ? 0 : time_series_presets()[preset - 1].series_per_core);
-  auto_series_per_core.describe(
-      settings, "series_per_core", series_per_core,
-      "Active series that keep one core of a replica busy, on top of the requests. 0: they take no "
-      "CPU time. \"auto\": 300,000 with the ./preset \"mimir\", as in its sizing guide; else 0.",
-      {0, 1'000'000'000});
+  settings.field("sizing_guide", follows_sizing_guide,
+                 "Whether the sizing guide of the ./preset gives the default of ./series_per_core: "
+                 "300,000 for \"mimir\".");
+  settings.field("series_per_core", stated_series_per_core,
+                 "Active series that keep one core of a replica busy, on top of the requests. 0: "
+                 "they take no CPU time. Unset: 0, or that of the ./sizing_guide.",
+                 {0, 1'000'000'000});
+  series_per_core = stated_series_per_core.value_or(
+      follows_sizing_guide && preset > 0 ? time_series_presets()[preset - 1].series_per_core : 0);
   // Each core's worth of this work is hundreds of simulator events per second.
   constexpr std::uint32_t kMinSeriesPerCore = 1000;
   if (series_per_core > 0 && series_per_core < kMinSeriesPerCore)

@@ -67,8 +67,9 @@ struct TimeSeriesConfig {
   AutoCount auto_salts{};
   std::uint32_t write_batch{1};
   std::optional<Bytes> series_memory{};
-  std::uint32_t series_per_core{0};
-  AutoCount auto_series_per_core{};
+  bool follows_sizing_guide{};
+  std::optional<std::uint32_t> stated_series_per_core{};
+  std::uint32_t series_per_core{0};  ///< no setting: follows from the two above
 
   /// The size of a data point in a message: a timestamp and a value.
   static constexpr Bytes kPoint{16};

@@ -101,7 +101,7 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   SettingTraits setting_traits() const override {
     return {.timed_sections = {{"/time_series/roll_over"}},
             .inputs_of_assumptions = {"/time_series/write_batch", "/time_series/write_devices",
-                                      "/time_series/series_per_core"},
+                                      "/time_series/series_per_core", "/time_series/sizing_guide"},
             .has_lists_per_key = true,
             .has_own_stored_sizes = true};
   }

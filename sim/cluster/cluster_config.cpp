@@ -84,7 +84,7 @@ void ServiceConfig::describe(Fields& f) {
 }
 
 void NodeConfig::describe(Fields& f) {
-  f.role(SettingRole::hardware, {"servers", "weight", "database", "service", "wake"});
+  f.role(SettingRole::hardware, {"servers", "weight", "database", "service", "wake", "node_rate"});
   f.role(SettingRole::design, {"queue"});
   f.field("servers", servers, "Cores per node: the number of jobs that it serves concurrently.",
           {1, 4096});

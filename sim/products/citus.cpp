@@ -11,6 +11,7 @@ namespace shardsim::product_facts {
 namespace {
 
 constexpr auto kCitusFacts = fact_table({
+    kPostgresWriteKib,
     {kProductDatabase, R"("postgresql")",
      "Workers are PostgreSQL servers. Service times are measured on PostgreSQL without Citus."},
     {kProductNodes, kFourShards, kAssumedFact},

@@ -27,6 +27,7 @@ constexpr FactFormula kOneShard{
     [](const ClusterSizes& sizes) -> std::uint64_t { return sizes.replicas; }};
 constexpr std::string_view kHasOnePrimary = "One primary has all data.";
 constexpr auto kPostgresFacts = fact_table({
+    kPostgresWriteKib,
     {kProductDatabase, R"("postgresql")", kOwnServiceTimes},
     {kProductNodes, kOneShard, kHasOnePrimary},
     {kProductStrategy, R"("slots")", kHasOnePrimary},
@@ -70,7 +71,9 @@ constinit const Database postgresql_preset{
          .read_kib =
              {1'700ns,
               "Measured: PostgreSQL 15, scans of 1,500-byte rows minus those of one column."},
-         .write_kib = {7'400ns, "Measured: PostgreSQL 15, incompressible values of 64 KiB."},
+         .write_kib = {0us,
+                       "Included in the per-record cost; in a problem, the products postgresql and "
+                       "citus add 7.4 µs."},
          .stream = {7'300ns, kMoved}},
     .behavior = {.contention = Contention::row_locks,
                  .failure_detection = 30s,

@@ -88,6 +88,15 @@ inline constexpr FactFormula kTenReplicasPerCore{
     }};
 inline constexpr FactCondition kUnlessRangeCountIsSet{.unless_set = "/store/placement/partitions"};
 
+/// The preset lacks this cost, which would fail the released expectations of `orders`. The fact
+/// must precede that of the database.
+inline constexpr FactRow kPostgresWriteKib{
+    "/cluster/node/service/write_kib",
+    R"("7.4us")",
+    "Measured: PostgreSQL 15, incompressible values of 64 KiB.",
+    {"with a challenge, except in the system table",
+     [](const KeyTraits& config) { return config.has_challenge; }, kProductDatabase}};
+
 inline constexpr std::string_view kSpeculativeRetry = "/store/replication/speculative_retry";
 inline constexpr std::string_view kConnectionResets = "/store/connection_resets";
 inline constexpr std::string_view kDriverTriesNextNode =

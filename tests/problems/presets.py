@@ -34,6 +34,9 @@ class PresetTest(CommandTest):
     def cpu_us(self, preset, operation, size):
         config = ONE_NODE | {"cluster": ONE_NODE["cluster"] | {"node": {"cores": 8, "database": preset}},
                              "workload": ONE_NODE["workload"] | {"mix": {operation: 1}, "value_size": size}}
+        if preset == "postgresql":  # only its products have this cost
+            write_kib = self.node_of("kv_store", product="citus")["service"]["write_kib"]
+            config["cluster"]["node"]["service"] = {"write_kib": write_kib}
         metrics = published.simulated_metrics(BINARY, config)
         return 8e6 * metrics["hotspot"]["node"]["mean"] / metrics["requests"]["offered_per_s"]
 

@@ -144,7 +144,7 @@ def calibrated_config(cells: list[dict[str, str]]) -> dict[str, object]:
             "node": {"database": "postgresql", "servers": int(cells[0]["cores"]),
                      "log": {"flush": f"{flush_us:.0f}us", "stall": "0s"},
                      # pgbench competes for the same cores, outside the lock.
-                     "service": {"coordinate": f"{client_us:.0f}us", "write_kib": "0s",
+                     "service": {"coordinate": f"{client_us:.0f}us",
                                  "put": {"exponential": f"{put_us:.0f}us"}}}},
         "store": {"replication": {"scheme": "primary_backup", "replicas": 1}},
         "workload": {"arrivals": {"process": "closed_loop", "clients": 1}, "mix": {"put": 1},

@@ -51,7 +51,7 @@ SystemReport report_of(const char* system, const Setting& setting) {
   } reporter;
   const std::string config = fmt::format(
       R"({{ "seed": 1, "duration": "3s",
-            "cluster": {{ "nodes": 8, "node": {{ "database": "cassandra" }},
+            "cluster": {{ "nodes": 8, "node": {{ "database": "cassandra", "record_overhead": "0B" }},
                           "topology": {{ "zones": 1, "racks": 1 }} }},
             "store": {{ "placement": "slots", "replication": {{ "replicas": 1 }}, "mitigations": [{}], {} }},
             {} }})",

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/cluster/workload.h"
+#include "sim/cluster/system_kind.h"
 
 namespace shardsim {
 
