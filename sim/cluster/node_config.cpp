@@ -117,10 +117,11 @@ void StorageConfig::describe(Fields& f) {
                    "Space for the node's data; a design that needs more fails. Compaction and "
                    "snapshots need further space. 0: unlimited.");
         disk.plausible_from(Bytes{100'000'000});
-        disk.size_per_second("write_bandwidth", write_bandwidth,
-                             "Bytes of replica writes that the disk stores per second; further "
-                             "writes wait. Deduct the log, compaction and moves. 0: unlimited.",
-                             {Bytes{0}, Bytes{INT64_MAX}});
+        disk.size_per_second(
+            "write_bandwidth", write_bandwidth,
+            "Bytes of replica writes and moved data that the disk stores per second; further "
+            "writes wait. Deduct the log and compaction. 0: unlimited.",
+            {Bytes{0}, Bytes{INT64_MAX}});
         disk.plausible_from(Bytes{100'000});
         has_limit = disk_size.count > 0 || write_bandwidth.count > 0 || disk.sets("size") ||
                     disk.sets("write_bandwidth");

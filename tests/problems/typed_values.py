@@ -13,7 +13,8 @@ DESIGNS = {"kv_store": "ring", "time_series": "device", "feed": "hybrid", "video
 PRODUCTS = "generic cassandra citus cockroachdb dynamodb mongodb scylladb vitess".split()
 # By their released rules, stating the first setting changes the default of the others, so they are restated together.
 DEPENDENTS = {"/cluster/node/service/put": ["/cluster/node/service/append"],
-              "/cluster/node/database": ["/cluster/node/service/append", "/cluster/node/record_overhead",
+              "/cluster/node/database": ["/cluster/node/service/append", "/cluster/node/service/write_kib",
+                                         "/cluster/node/record_overhead",
                                          "/store/rebalance/serial_joins", "/store/rebalance/throttle_new_writes"],
               "/feed/followers/exponent": ["/feed/followers/mean"],
               "/feed/followers/mean": ["/feed/followers/exponent"],
