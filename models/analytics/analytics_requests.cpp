@@ -33,7 +33,7 @@ Request Analytics::event_of_write(const Request& write, std::uint32_t index) con
 
 Task<Reply> Analytics::write_event(CoordinatedRequest coordinated) {
   if (config_.write_batch > 1)
-    return put_in_one_batch(events_, coordinated, config_.write_batch, *this,
+    return put_in_one_batch(events_, coordinated, config_.write_batch, this,
                             &Analytics::write_event_of_batch);
   const Request& r = coordinated.request();
   client_slo_.prefetch(r.key);

@@ -61,16 +61,16 @@ class BatchedWorkload : public DerivedWorkload {
   std::uint32_t records_;
 };
 
-/// Starts `service.*put` for each index of the `records`, sends each node one message, and fails if
-/// any put fails.
+/// Starts `service->*put` for each index of the `records`, sends each node one message, and fails
+/// if any put fails.
 template <class System, class Put>
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters)
 Task<Reply> put_in_one_batch(Table& table, CoordinatedRequest write, std::uint32_t records,
-                             System& service, Put put) {
+                             System* service, Put put) {
   Join<Reply> all{table.simulation(), records};
   table.begin_batch();
   for (std::uint32_t i = 0; i < records; ++i)
-    start_in_parallel(table, (service.*put)(write, i), all.branch());
+    start_in_parallel(table, (service->*put)(write, i), all.branch());
   const std::uint32_t partitions = table.send_batches();
   co_await all.first();
   Reply reply = merge_parallel_replies(all.answers());

@@ -71,7 +71,7 @@ TimeSeries::WrittenDevice TimeSeries::written_device(const CoordinatedRequest& c
 
 Task<Reply> TimeSeries::write_points(CoordinatedRequest coordinated) {
   if (config_.devices_per_write() == 1) return write_points_of_device(coordinated, 0);
-  return put_in_one_batch(points_, coordinated, config_.devices_per_write(), *this,
+  return put_in_one_batch(points_, coordinated, config_.devices_per_write(), this,
                           &TimeSeries::write_points_of_device);
 }
 

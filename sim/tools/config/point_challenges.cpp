@@ -85,7 +85,7 @@ void add_rare_batch_work(NamedChallenge& challenge, const Scenario& scenario, do
     entry.members = {{"operation", JsonValue::of_string(std::string{operation.name})},
                      {"rate", JsonValue::of_string("1/h")}};
   }
-  if (!extra.elements.empty()) replace_setting_value(challenge.changes, kExtra, std::move(extra));
+  if (!extra.elements.empty()) replace_setting_value(challenge.changes, kExtra, extra);
 }
 
 /// Whether --set takes the name alone for this strength.
