@@ -119,7 +119,8 @@ async function compareWithCommand() {
 // A low load lengthens the window beyond 2^32 ns. `skew` is the end of that slider.
 const problems = {
   kv_store: { long: 'challenge=zone+outage&nodes=9&rate=800', skew: 'zipf=2' },
-  time_series: { long: 'challenge=join&nodes=9&devices=8000', skew: 'zipf=2' },
+  // In a join, the streaming node is the hottest at any skew.
+  time_series: { long: 'challenge=zone+outage&nodes=9&devices=8000', skew: 'zipf=2' },
   feed: { long: 'left=hybrid&right=on+write&challenge=normal&nodes=9&rate=150&celebrity=10000', skew: 'celebrity=2500000' },
   video: { long: 'challenge=cache+flush&nodes=9&rate=500', skew: 'zipf=2' },
   // Skew also leaves fewer sums to write, which on a few nodes offsets the hot client.
@@ -210,7 +211,7 @@ test('the timelines share their axes, and state the values at the slider’s tim
 });
 
 test('errors that come too late for the timeline are named', async () => {
-  await visit('#problem=orders');
+  await visit('#problem=orders&rate=11000');
   assert.match(await textOf('.timelines > :nth-child(3) p'), /errors\/s; some requests fail after the window$/);
   assert.match(await textOf('.timelines > :nth-child(4) p'), /0 errors\/s$/);
 });
