@@ -119,8 +119,8 @@ TEST(Advise, PrintsSetupImprovementsTableAndRecommendationInOrder) {
   const std::string text = say({"advise", "c.json", "--seeds", "3"}).out;
   std::size_t at = 0;
   for (const char* part :
-       {"clients: analytics", "\n  Goal ", "max CPU < 70%", "\n  Bottleneck ",
-        "\n  Tried partition_by w_choices: max CPU ", "\n  change ", "\n  partition_by w_choices ",
+       {"clients: analytics", "\n  Goal ", "demand < 80%", "\n  Bottleneck ",
+        "\n  Tried partition_by w_choices: demand ", "\n  change ", "\n  partition_by w_choices ",
         "\n  unchanged ", "\nConfig: results/clients_",
         "\nUnchanged (client): ", "\nBest change: partition_by w_choices: ", "\nCost: ",
         "\nGoal met with partition_by w_choices: "}) {
