@@ -11,7 +11,8 @@ consecutive seeds cross the six systems with the four laws:
   classes    equal machines give equal answers, whether stated as `cores` or as a class
 
 A seed always gives the same result, so nothing fails by chance. Two windows hold different requests; the tolerances
-are about five standard deviations of that noise, which --noise measures. A violation prints its seed and config.
+are over four standard deviations of that noise, which --noise measures, but only two for the CPU demand of `feed`.
+A violation prints its seed and config.
 
     tests/random/laws.py BINARY --seeds $(seq 200)
 """
