@@ -175,7 +175,7 @@ TEST(BatchedTimeIndex, NoAllocationsOnceEveryOrderWasUpdated) {
   const ConfigFile config = config_from_text(R"({
     "system": "orders", "seed": 1, "duration": "6s", "cluster": { "nodes": 8 },
     "orders": { "partition_by": "order", "by_customer": "async", "by_time": "async",
-                "outbox_batching": true, "outbox_interval": "20ms" },
+                "outbox_batching": true, "outbox_interval": "20ms", "recent_orders": 200 },
     "workload": { "arrivals": { "rate": "5k/s" }, "mix": { "update": 1 },
                   "keys": { "count": 20, "distribution": "uniform" } },
     "events": [{ "at": "1s", "slow": [0, 1, 2, 3, 4, 5, 6, 7], "factor": 30, "for": "100ms" }] })",
