@@ -56,7 +56,7 @@ ExtraRequests::ExtraRequests(std::span<const ExtraConfig> entries, Rate base_rat
                                      .hot_keys = entry.keys.value_or(0),
                                      .is_batch = input.operations[operation.index()].is_batch,
                                      .from = kStart + entry.from});
-    // One request at the challenge's start and another in its window would double a rare job.
+    // A rare batch job starts in the measured window, so that it runs only once.
     if (source.is_batch && per_s * seconds(window_end_ - window_start_) < 1)
       source.from = std::max(source.from, window_start_);
   }

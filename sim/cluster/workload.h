@@ -301,7 +301,7 @@ class WorkloadFactory {
   virtual void set_key_exponent(double exponent) { static_cast<void>(exponent); }
   /// The mean request rate of a run, if the settings alone give it; otherwise 0.
   virtual Rate configured_rate(Duration /*run_duration*/) const { return Rate{0}; }
-  /// The requests per unit of /workload/arrivals/rate; see Operation::records_per_request.
+  /// Requests per arrival of /workload/arrivals/rate; below 1 if writes batch their records.
   virtual double requests_per_arrival() const { return 1; }
 };
 

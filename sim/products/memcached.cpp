@@ -23,7 +23,7 @@ constinit const Database memcached_preset{
                 .scan = {8'400ns, "Same as a get."},
                 .multi_scan = {960ns, "As for a get."},
                 .scan_row = {960ns, "Same as a get."},
-                // A cost would fail the released expectations of multiget_hole.
+                // By estimate, a cost per KiB would fail the scenario multiget_hole.
                 .read_kib = {0us, "Not modeled; large values take Redis 0.36 µs per KiB."},
                 .write_kib = kCopyInKib,
                 .stream = {960ns, kMoved}},

@@ -375,7 +375,7 @@ std::shared_ptr<ChunkSenders> Migrations::log_senders(std::span<Rebalancer* cons
 }
 
 void Migrations::log_end_of_streams(LoggedOperation& operation) const {
-  // An interrupted operation has not sent what it planned.
+  // An interrupted move sent only part of its data, so it gives no estimate of the rate.
   if (!operation.parts.front().rebalancer->interrupted_) operation.pace = pace_of(operation, 0);
   operation.senders = nullptr;
 }

@@ -33,7 +33,7 @@ struct Resolution {
   std::vector<Problem> unit_warnings{};  ///< on values that probably lack their unit
   /// The replication factor to which `data_size` refers, if some point has another; otherwise 0.
   std::uint32_t data_size_replicas{};
-  /// The cores to which `node_rate` refers, if some point has others; otherwise 0.
+  /// The core count at which `node_rate` was stated, if the sweep varies the cores; otherwise 0.
   std::uint32_t node_rate_cores{};
 };
 

@@ -96,7 +96,7 @@ struct CalibratedCosts {
   CostEstimate further_seek{};  ///< each seek of a scan after the first
   /// Scans had several seeks, but in proportion to their rows, so `scan_row` includes their cost.
   bool rows_include_seeks{};
-  double background_share{};  ///< `background` over the mean CPU use of the measurements used
+  double background_share{};  ///< `background` as a share of the mean measured CPU use
 };
 
 /// Calibrates request costs. Mean costs are fitted to the CPU time at 20% to 90% utilization: on an
