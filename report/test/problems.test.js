@@ -190,7 +190,7 @@ test('the time slider shows the replicas of a key turn hot, a zone fail, and a n
   const changes = [
     ['', '.hot', 0, 3],
     [problems.kv_store.long, '.down', 0, 3],
-    [`problem=time_series&${problems.time_series.long}`, '.up', 9, 10],
+    ['problem=time_series&challenge=join&nodes=9&devices=8000', '.up', 9, 10],
   ];
   for (const [link, marks, atStart, atEnd] of changes) {
     await visit(`#${link}`);
