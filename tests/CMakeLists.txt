@@ -208,9 +208,10 @@ if(TARGET shardsim_cli)
   add_test(NAME random.RelationsHoldForMaxThroughput COMMAND ${relations} --searches 1 --adaptive 0 --seeds 0 12)
   add_test(NAME random.CellsAgreeWithLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/verdicts.py
                                                       $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6 7 8)
-  # The last three seeds draw a join that moves nothing, orders beyond memory, and a lasting large client.
+  # The last four seeds draw a join that moves nothing, orders beyond memory, a lasting large client, and lists of a
+  # split customer beyond memory.
   add_test(NAME random.AnswersObeyTheLaws COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/laws.py $<TARGET_FILE:shardsim_cli>
-                                                  --seeds 0 7 9 14 22 23 28 93 1768)
+                                                  --seeds 0 7 9 14 22 23 28 93 1768 2037)
   set_tests_properties(random.AnswersObeyTheLaws PROPERTIES LABELS "property;medium" TIMEOUT 600)
   foreach(system kv_store time_series feed video analytics orders)
     add_test(NAME released.FilesOnEachProduct.${system} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released/problem_files.py

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "sim/cluster/read_ahead.h"
 #include "sim/cluster/run_history.h"
 
 namespace shardsim {
@@ -15,8 +16,6 @@ namespace {
 constexpr Duration kSlice = 3ms;
 // Retry delay of a compaction job that its node rejected or lost.
 constexpr Duration kRetry = 100ms;
-// Bytes of contiguous records per disk read: Linux's read-ahead size.
-constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
 // The share of the memory that older data keeps even if the recent data does not fit.
 constexpr double kMinMemoryOfOlderData = 0.01;
 

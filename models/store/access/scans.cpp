@@ -8,6 +8,7 @@
 
 #include "models/store/access/table.h"
 #include "sim/cluster/node_storage.h"
+#include "sim/cluster/read_ahead.h"
 #include "sim/cluster/run_history.h"
 #include "sim/engine/frame_allocator.h"
 
@@ -245,8 +246,11 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Rep
     const std::uint64_t begin = std::max(first, first_row);
     const std::uint64_t place =
         i == 0 ? request.record : mix64(request.record, HashStream::place, i);
+    // Scans from one place share a cache entry if they end within the same disk read.
+    const std::int64_t last_block =
+        size_of_rows(std::min(end, until) - first, request.size).count / kReadAhead;
     accesses += storage.look_up_and_count_disk_reads(
-        mix64(place, work.rows - first_row),
+        mix64(place, static_cast<std::uint64_t>(last_block) + 1),
         size_of_rows(std::min(end, until) - begin, request.size),
         size_of_rows(begin - first, request.size), job.reads_recent_data());
   }
