@@ -75,7 +75,8 @@ double estimate_max_throughput(const MetricsInput& input, const NodeLoads& nodes
   for (const double utilization :
        {nodes.max_interface_utilization, max_log_consumer_utilization(input),
         input.contention.max_core_utilization.value_or(0), max_lock_utilization(input),
-        input.storage ? input.storage->busiest_disk : 0, router_tier_utilization(input),
+        input.storage ? input.storage->busiest_disk : 0,
+        input.storage ? input.storage->max_write_utilization : 0, router_tier_utilization(input),
         caches.max_cpu, caches.max_interface}) {
     resource = std::fmax(resource, utilization);
   }

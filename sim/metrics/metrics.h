@@ -44,8 +44,9 @@ struct FaultsInput {
 /// Input for the storage metrics: write-ahead logs, memory and disks.
 struct StorageInput {
   StorageCounters counters{};
-  double busiest_disk{};  ///< highest utilization of any disk's queue slots
-  double server_s{};      ///< core-seconds available on all nodes in the window
+  double busiest_disk{};           ///< highest utilization of any disk's queue slots
+  double server_s{};               ///< core-seconds available on all nodes in the window
+  double max_write_utilization{};  ///< of any disk's write bandwidth; 0 if that is unlimited
 };
 
 /// Input for the metrics of row locks and shard per core. Each member is empty unless the config

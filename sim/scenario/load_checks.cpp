@@ -8,6 +8,7 @@
 
 #include "sim/cluster/schema_facts.h"
 #include "sim/config/readable.h"
+#include "sim/scenario/demand.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/scenario.h"
 
@@ -136,7 +137,14 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
   const double rate = input.mean_request_rate();
   const std::string pace = input.workload.pace().first;
   const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
-  if (busy(t.disks) >= 1) {
+  if (busy(t.disks) >= 1 && t.demand->resources[ResourceKind::disk_writes].max_s >
+                                t.demand->resources[ResourceKind::disk].max_s) {
+    problems.push_back(lasting_overload_warning(
+        "/cluster/node/disk/write_bandwidth",
+        fmt::format("writes saturate the most loaded disk: it would need {} of its bandwidth",
+                    format_load_percent(busy(t.disks))),
+        "raise the bandwidth, or /cluster/nodes"));
+  } else if (busy(t.disks) >= 1) {
     problems.push_back(lasting_overload_warning(
         "/cluster/node/memory",
         fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",

@@ -389,8 +389,14 @@ class ScenarioRun {
     for (const Duration busy : all.disk_busy) {
       if (offered > 0) input.busiest_disk = std::max(input.busiest_disk, seconds(busy) / offered);
     }
+    const double writable =
+        seconds(recorder_.measurement_duration()) *
+        static_cast<double>(scenario_.cluster.node.storage.write_bandwidth.count);
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       input.server_s += recorder_.available_core_seconds(NodeId{i});
+      const auto written = static_cast<double>(recorder_.counters(NodeId{i}).written);
+      if (writable > 0)
+        input.max_write_utilization = std::max(input.max_write_utilization, written / writable);
     }
     return input;
   }

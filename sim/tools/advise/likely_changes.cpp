@@ -52,7 +52,13 @@ class LikelyChanges {
                                    fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s),
                                    "a network upgrade");
     }
-    if (cause == Bottleneck::disk) {
+    if (cause == Bottleneck::disk && node.storage.write_bandwidth.count > 0) {
+      add_candidate_setting_change("twice the write bandwidth",
+                                   "/cluster/node/disk/write_bandwidth",
+                                   fmt::format("\"{}B/s\"", 2 * node.storage.write_bandwidth.count),
+                                   "a disk upgrade of every node");
+    }
+    if (cause == Bottleneck::disk && node.storage.reads_from_disk()) {
       add_candidate_setting_change("twice the memory", "/cluster/node/memory",
                                    2 * node.storage.memory.count, "a memory upgrade of every node");
     }

@@ -11,6 +11,7 @@
 
 #include "sim/cluster/schema_facts.h"
 #include "sim/config/readable.h"
+#include "sim/metrics/resource_kinds.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/scenario.h"
@@ -112,8 +113,31 @@ class BottleneckDiagnoser {
   double load_share_of_hottest(const std::string& node_partition_or_key) const {
     return m_["/metrics/hotspot/" + node_partition_or_key + "/hottest/0/share"];
   }
+  double max_use_of(ResourceKind kind) const {
+    return m_.value_or(std::string{description_of(kind).utilization}, 0);
+  }
+
   bool is_disk_saturated() const {
-    return m_["/metrics/storage/disk_utilisation"] > kLimitingUtilization;
+    return std::fmax(max_use_of(ResourceKind::disk), max_use_of(ResourceKind::disk_writes)) >
+           kLimitingUtilization;
+  }
+
+  bool is_disk_limited_by_writes() const {
+    return max_use_of(ResourceKind::disk_writes) > max_use_of(ResourceKind::disk);
+  }
+
+  Finding diagnose_disk_wait() const {
+    if (is_disk_limited_by_writes()) {
+      return {Bottleneck::disk,
+              fmt::format("disk write bandwidth: the most loaded disk needs {} of it",
+                          format_percent(max_use_of(ResourceKind::disk_writes))),
+              "Raise /cluster/node/disk/write_bandwidth, or add nodes."};
+    }
+    return {Bottleneck::disk,
+            fmt::format("disk: {} of reads miss memory and wait {} on average",
+                        format_percent(m_["/metrics/storage/miss_fraction"]),
+                        format_duration(m_["/metrics/storage/disk_wait_mean_us"] / 1e6)),
+            "Add memory (/cluster/node/memory) or nodes."};
   }
 
   Finding find_main_bottleneck() const {
@@ -180,7 +204,8 @@ class BottleneckDiagnoser {
       found.cause = hot_item_text("key ", *wait.key) + " fills the " +
                     (found.what == Bottleneck::disk ? "disk" : "network interface") +
                     fmt::format(" of node {} {}", wait.node.value_or(0), wait.share_text());
-      found.advice = "A cache or hot-key replicas relieve it.";
+      if (found.what != Bottleneck::disk || !is_disk_limited_by_writes())
+        found.advice = "A cache or hot-key replicas relieve it.";
       found.has_hot_key = true;
     }
     return found;
@@ -308,11 +333,7 @@ class BottleneckDiagnoser {
                            (wait.node_share < 0.5 ? " and others" : "")),
                 "Raise /cluster/network/bandwidth, or send smaller values."};
       case WaitCause::disk:
-        return {Bottleneck::disk,
-                fmt::format("disk: {} of reads miss memory and wait {} on average",
-                            format_percent(m_["/metrics/storage/miss_fraction"]),
-                            format_duration(m_["/metrics/storage/disk_wait_mean_us"] / 1e6)),
-                "Add memory (/cluster/node/memory) or nodes."};
+        return diagnose_disk_wait();
       case WaitCause::log:
         return {Bottleneck::log,
                 fmt::format("write-ahead log: writes wait {} on average for the flush",
