@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "models/store/migration/node_streams.h"
 #include "sim/metrics/metric_sink.h"
@@ -73,7 +74,7 @@ LimitedTime slowest_limit(const NodeTransfers& transfers, std::size_t max_sender
 /// The transfers of one of the serial joins. The node gets more than its final share, since later
 /// nodes take some of it, and the earlier ones help to send it. Moves between old nodes recur.
 NodeTransfers transfers_of_join(std::span<const PlannedStream> streams, const MoveRules& rules,
-                                std::size_t index) {
+                                const std::set<NodeId>& joining, std::size_t index) {
   const auto old_nodes = static_cast<double>(rules.members_before);
   const double senders = old_nodes + static_cast<double>(index);
   const double received_factor =
@@ -82,7 +83,7 @@ NodeTransfers transfers_of_join(std::span<const PlannedStream> streams, const Mo
   for (const PlannedStream& stream : streams) {
     if (stream.destination == rules.serial_joins[index]) {
       add_stream(transfers, stream, received_factor * ratio(old_nodes, senders), received_factor);
-    } else if (std::ranges::count(rules.serial_joins, stream.destination) == 0) {
+    } else if (!joining.contains(stream.destination)) {
       add_stream(transfers, stream);
     }
   }
@@ -127,9 +128,10 @@ MovePace estimate_pace(const PlannedStreams& planned, double simulated_s, const 
     pace.serial_joins = static_cast<std::uint32_t>(rules.serial_joins.size());
     pace.time_s = 0;
     slowest = {};
+    const std::set<NodeId> joining{rules.serial_joins.begin(), rules.serial_joins.end()};
     for (std::size_t i = 0; i < rules.serial_joins.size(); ++i) {
-      const LimitedTime own =
-          slowest_limit(transfers_of_join(planned.streams, rules, i), planned.max_senders, nodes);
+      const LimitedTime own = slowest_limit(transfers_of_join(planned.streams, rules, joining, i),
+                                            planned.max_senders, nodes);
       *pace.time_s += with_new_writes(time_s_of(own), rules.write_share_per_s);
       if (own.seconds > slowest.seconds) slowest = own;
     }
