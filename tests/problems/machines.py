@@ -110,6 +110,36 @@ class Machines(CommandTest):
                  for file in sorted((self.folder / "r").glob("0*.json"))]
         self.assert_within(means[0], 2 * means[1], 0.01)
 
+    def test_node_rate_is_that_of_the_classes_if_only_they_state_cores(self):
+        config = LARGE_WRITES | {"cluster": {"nodes": 6}}
+        result = self.result(config, "plain", node_rate="2k", **{"cluster.classes": [{"count": 6, "cores": 16}]})
+        self.assert_within(result["demand"]["resources"]["cpu"]["mean"], 3600 / 6 / 2000, 0.05)
+        unequal = {"cluster.classes": [{"count": 3, "cores": 16}, {"count": 3, "cores": 8}]}
+        self.assertIn("per core", self.say("check", config, status=2, node_rate="2k", **unequal))
+
+    def test_node_rate_counts_each_event_of_a_batch(self):
+        single, batched = (self.result("analytics", "by client", node_rate="20k", write_batch=batch)["demand"]
+                           for batch in (1, 20))
+        self.assertNotIn("warning", self.notes)
+        event = batched["ops"]["event"]
+        self.assert_within(event["replica_writes"], 20 * single["ops"]["event"]["replica_writes"], 0.2)
+        self.assertGreater(event["cpu_us"], 0.95 * event["replica_writes"] * 1e6 / 20e3)
+
+    def test_node_rate_at_swept_value_sizes_warns(self):
+        self.say("check", TINY, "--over=value_size=1KiB,200KiB", node_rate="20k")
+        self.assertIn("larger values take no more CPU time", " ".join(self.notes.split()))
+
+    def test_estimate_and_diagnosis_of_a_single_run_follow_the_write_bandwidth(self):
+        plain = {name: value for name, value in LARGE_WRITES.items()
+                 if name not in ("designs", "challenge", "challenges")} | {"duration": "2s"}
+        self.say("run", plain, "--out=r.json", **{"disk.write_bandwidth": "120MB/s", "service": "100us"})
+        result = json.loads((self.folder / "r.json").read_text())
+        self.assert_within(result["metrics"]["hotspot"]["carried_per_s"],
+                           3600 / result["demand"]["resources"]["disk_writes"]["max"], 0.05)
+        said = self.words("run", plain, "--out=s.json", **{"disk.write_bandwidth": "30MB/s"})
+        self.assertIn("disk write bandwidth: the most loaded disk needs", said)
+        self.assertNotIn("memory", self.notes)
+
     def test_invalid_node_rate_is_refused(self):
         self.assertIn("from 1 to 10M per core", self.say("check", "kv_store", status=2, node_rate=0))
         self.assertIn("node_rate", self.say("check", "kv_store", status=2, node_rate="fast"))

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "sim/cluster/schema_facts.h"
+#include "sim/cluster/system_parts.h"
 #include "sim/config/quantities.h"
 #include "sim/tools/config/shorthands.h"
 
@@ -30,6 +33,18 @@ double mean_value_kib_of(const ExpandingPoint& point) {
   return sizes.value ? sizes.value->bytes().mean() / 1024 : 0;
 }
 
+/// The cores of the machine that has the rate: the stated ones, or else those that all nodes have.
+/// 0 if the nodes differ and none has the default.
+std::uint32_t cores_of_rated_machine(const ExpandingPoint& point) {
+  const ClusterConfig& cluster = point.scenario().cluster;
+  if (point.find("/cluster/node/servers") != nullptr) return cluster.node.servers;
+  std::set<std::uint32_t> cores;
+  for (std::uint32_t n = 0; n < cluster.nodes; ++n)
+    cores.insert(cluster.class_of_node(n).servers.value_or(cluster.node.servers));
+  if (cores.contains(cluster.node.servers)) return cluster.node.servers;
+  return cores.size() == 1 ? *cores.begin() : 0;
+}
+
 }  // namespace
 
 FieldRow node_rate_description() {
@@ -42,14 +57,25 @@ FieldRow node_rate_description() {
 void expand_node_rate(ExpandingPoint& point, const JsonValue& rate) {
   constexpr double kMinRatePerCore = 1;
   constexpr double kMaxRatePerCore = 1e7;
-  const NodeConfig& node = point.scenario().cluster.node;
+  const Scenario& scenario = point.scenario();
+  const NodeConfig& node = scenario.cluster.node;
+  if (scenario.system_part<SchemaFacts>().has_several_tables()) {
+    return point.add_error(kNodeRateSetting,
+                           "the statements of a schema have costs of their own, such as planning",
+                           "scale them with table.costs.factor, or with `fit --cpu`");
+  }
   JsonValue plain = rate;
   const bool is_per_core = plain.text.ends_with(kPerCoreSuffix);
   if (is_per_core) plain.text.resize(plain.text.size() - kPerCoreSuffix.size());
   const Parsed<Rate> parsed = parse_rate(plain);
   if (!parsed.value)
     return point.add_error(kNodeRateSetting, parsed.wrong.what, parsed.wrong.instead);
-  const double per_core = parsed.value->per_second / (is_per_core ? 1 : node.servers);
+  const std::uint32_t cores = is_per_core ? 1 : cores_of_rated_machine(point);
+  if (cores == 0) {
+    return point.add_error(kNodeRateSetting, "the node classes have different cores",
+                           "state the rate per core, such as \"4k/core\"");
+  }
+  const double per_core = parsed.value->per_second / cores;
   if (!(per_core >= kMinRatePerCore && per_core <= kMaxRatePerCore)) {
     return point.add_error(kNodeRateSetting, fmt::format("that is {:g} ops/s per core", per_core),
                            "from 1 to 10M per core");
@@ -72,7 +98,11 @@ void expand_node_rate(ExpandingPoint& point, const JsonValue& rate) {
   for (const char* cost : {"put", "multi_put", "append", "scan", "multi_scan"})
     set(cost, json_of_exponential_time(each_ns));
   set("write_kib", json_of_nanoseconds(0));
-  if (!point.scenario().cluster.routers.is_on()) set("coordinate", json_of_nanoseconds(0));
+  if (!scenario.cluster.routers.is_on()) set("coordinate", json_of_nanoseconds(0));
+  const std::string_view further =
+      scenario.system_part<CalibrationUnits>().record_unit().further_write_setting;
+  if (!further.empty() && scenario.workload().requests_per_arrival() < 1)
+    point.expand(kNodeRateSetting, further, json_of_nanoseconds(each_ns));
 }
 
 JsonValue node_rate_per_core(JsonValue rate, std::uint64_t cores) {

@@ -15,6 +15,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/key_sweep.h"
 #include "sim/tools/config/missing_units.h"
+#include "sim/tools/config/sweep_caveats.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/values/shown_metric.h"
 
@@ -151,6 +152,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
         fmt::format("; similar at {} more point{}", first.similar, first.similar > 1 ? "s" : "");
   }
   if (const auto w = key_sweep_warning(config)) warnings.list.push_back({*w});
+  for (const Problem& p : sweep_caveats(config)) warnings.list.push_back({p});
   if (all) return warnings.list;
   const std::string text = fmt::format(
       "{} of the {} points were sampled: the others may have other warnings, and are assumed "

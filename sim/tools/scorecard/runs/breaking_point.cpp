@@ -12,6 +12,8 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/utilization_levels.h"
+#include "sim/tools/config/node_rate.h"
+#include "sim/tools/config/resolver.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/cell_config.h"
 
@@ -70,7 +72,7 @@ class BreakingPointSearch {
       if (!found.is_lower_bound && aim > untried.back() && last.has_headroom)
         aim = untried[untried.size() / 2];
       strength.value = *(std::max(std::ranges::upper_bound(untried, aim), untried.begin() + 1) - 1);
-      last = run(challenge, strength.assignment());
+      last = run(challenge, {strength.assignment()});
     }
   }
 
@@ -85,7 +87,7 @@ class BreakingPointSearch {
       const std::uint32_t cores = factor * config_.first->cluster.node.servers;
       Outcome last;
       const auto failed = std::ranges::find_if(challenges, [&](std::size_t c) {
-        last = run(c, fmt::format("cores={}", cores));
+        last = run(c, assignments_for_cores(cores));
         return !last.has_headroom;
       });
       if (failed == challenges.end()) return cores;
@@ -103,7 +105,7 @@ class BreakingPointSearch {
       if (design_.cells[c].is_applicable && std::ranges::count(first, c) == 0) first.push_back(c);
     }
     for (const std::size_t c : first) {
-      const Outcome outcome = run(c, fmt::format("{}={}", batch.pointer, batch.records));
+      const Outcome outcome = run(c, {fmt::format("{}={}", batch.pointer, batch.records)});
       if (outcome.is_invalid) return;
       if (outcome.has_headroom) continue;
       point.failed_write_batch = batch.records;
@@ -127,14 +129,25 @@ class BreakingPointSearch {
     return {cell.has_headroom(), std::min(load.demand, 1.0), load.resource == ResourceKind::cpu};
   }
 
+  /// A `node_rate` is that of the config's cores, which keep their speed.
+  std::vector<std::string> assignments_for_cores(std::uint32_t cores) const {
+    std::vector<std::string> all{fmt::format("cores={}", cores)};
+    if (const JsonValue* rate = config_.resolution
+                                    ? value_at(config_.resolution->first.config, kNodeRateSetting)
+                                    : nullptr)
+      all.push_back("node_rate=" +
+                    node_rate_per_core(*rate, config_.first->cluster.node.servers).text);
+    return all;
+  }
+
   /// That of the first seed without headroom, or else of the last.
-  Outcome run(std::size_t challenge, const std::string& assignment) const {
+  Outcome run(std::size_t challenge, const std::vector<std::string>& assignments) const {
     Outcome outcome{.has_headroom = true};
     for (std::uint32_t seed = 0; seed < config_.replications && outcome.has_headroom; ++seed) {
       try {
         const RunRecord record =
             simulate(config_of_cell(config_, {design_.values, card_.challenges[challenge], seed},
-                                    {assignment})
+                                    assignments)
                          .scenario(0),
                      {});
         outcome = outcome_of(judge_challenge_run(record, config_.notes.headroom));
