@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "sim/config/quantities.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/advise/candidate_changes.h"
@@ -53,10 +54,10 @@ class LikelyChanges {
                                    "a network upgrade");
     }
     if (cause == Bottleneck::disk && node.storage.write_bandwidth.count > 0) {
-      add_candidate_setting_change("twice the write bandwidth",
-                                   "/cluster/node/disk/write_bandwidth",
-                                   fmt::format("\"{}B/s\"", 2 * node.storage.write_bandwidth.count),
-                                   "a disk upgrade of every node");
+      add_candidate_setting_change(
+          "twice the write bandwidth", "/cluster/node/disk/write_bandwidth",
+          fmt::format("\"{}/s\"", text_of(Bytes{2 * node.storage.write_bandwidth.count})),
+          "a disk upgrade of every node");
     }
     if (cause == Bottleneck::disk && node.storage.reads_from_disk()) {
       add_candidate_setting_change("twice the memory", "/cluster/node/memory",
