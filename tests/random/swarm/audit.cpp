@@ -507,7 +507,8 @@ void Audit::check_rebalancing(RunParts& run, const SystemReport& report) {
   }
   const double max_deviation =
       guarantees_.replicas * std::sqrt(static_cast<double>(keys) * std::log(2e9) / 2);
-  const double size = static_cast<double>(run.workload.mean_value_size().count);
+  const Bytes overhead = run.cluster.config().node.storage.record_overhead;
+  const auto size = static_cast<double>((run.workload.mean_value_size() + overhead).count);
   const double bytes = static_cast<double>(moved_replicas) * size;
   if (std::abs(bytes - planned) <= max_deviation * size + rounding) return;
   report_violation("moved",
