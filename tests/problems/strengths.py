@@ -20,6 +20,10 @@ class Strengths(CommandTest):
         self.assertEqual(self.card(PROBLEM, hot="100%")["recommended"], "plain")
         self.assertEqual(self.card(PROBLEM, hot="100%", headroom="40%")["recommended"], "fast")
 
+    def test_further_cores_keep_the_speed_that_node_rate_implies(self):
+        config = PROBLEM | {"cluster": {"nodes": 6, "node": {"cores": 1}}, "designs": {"plain": {}}}
+        self.assertEqual(self.card(config, node_rate="1k")["breaking_point"]["cores"], 2)
+
     def test_recommended_design_has_a_breaking_point_if_nothing_simpler_fails(self):
         self.assertEqual(self.card(PROBLEM, hot="50%")["breaking_point"]["strengths"][0]["set"], "hot=100%")
 
