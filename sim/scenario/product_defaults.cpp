@@ -1,13 +1,16 @@
 #include "sim/scenario/product_defaults.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
+#include <cstdlib>
 #include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/cluster/cluster_config.h"
+#include "sim/cluster/fault_config.h"
 #include "sim/config/quantities.h"
 #include "sim/products/products.h"
 
@@ -18,6 +21,7 @@ namespace {
 constexpr std::string_view kProductOriginPrefix = "product ";
 constexpr std::string_view kPlacementSection = "/store/placement";
 constexpr std::string_view kStrategyPointer = "/store/placement/strategy";
+constexpr std::string_view kSlotsPointer = "/store/placement/slots";
 constexpr std::string_view kReplicasPointer = "/store/replication/replicas";
 constexpr std::string_view kReplicaSetsPointer = "/store/replication/replica_sets";
 constexpr std::string_view kNodesPointer = "/cluster/nodes";
@@ -162,17 +166,50 @@ class ProductDefaults {
           fact.formula.compute({.nodes = nodes, .cores_per_node = cores, .replicas = replicas}));
     }
     JsonValue value = parse_json(fact.value, std::string{product_.name});
-    if (fact.setting != "/store/placement/slots") return value;
-    // Every shard needs a slot.
-    const bool has_sets = text_at(config_, kReplicaSetsPointer) == "dedicated";
-    return number(
-        std::max(parse_count(value).value.value_or(1), has_sets ? nodes / replicas : nodes));
+    if (fact.setting != kSlotsPointer) return value;
+    // Every shard needs a slot, also those that join.
+    const std::uint64_t per_shard =
+        text_at(config_, kReplicaSetsPointer) == "dedicated" ? replicas : 1;
+    return number(std::max(parse_count(value).value.value_or(1),
+                           (nodes + joining_nodes(nodes, per_shard)) / per_shard));
+  }
+
+  std::uint64_t joining_nodes(std::uint64_t nodes, std::uint64_t per_shard) const {
+    constexpr double kMaxPercent = 1e5;
+    if (product_.is_unsharded) return 0;
+    std::uint64_t joining = 0;
+    for (const std::string& pointer : expand_wildcards(config_, "/events/*/add_nodes")) {
+      const std::string text{text_at(config_, pointer)};
+      if (!text.ends_with('%')) {
+        joining += count_at(pointer, 0);
+        continue;
+      }
+      EventConfig join;
+      join.add_percent = std::fmin(std::fmax(std::strtod(text.c_str(), nullptr), 0), kMaxPercent);
+      join.resolve_percentages(static_cast<std::uint32_t>(nodes),
+                               static_cast<std::uint32_t>(per_shard));
+      joining += join.add_nodes.value_or(0);
+    }
+    return joining;
   }
 
   JsonValue& config_;
   const DatabaseProduct& product_;
   bool with_optional_facts_;
 };
+
+/// The settings that the chosen facts gave to this result of with_product_defaults().
+std::vector<std::string_view> applied_defaults(const JsonValue& config,
+                                               bool (*is_chosen)(const ProductFact&)) {
+  std::vector<std::string_view> settings;
+  const DatabaseProduct* product = find_product(text_at(config, "/product"));
+  if (product == nullptr) return settings;
+  for (const ProductFact& fact : product->facts) {
+    const JsonValue* value = is_chosen(fact) ? value_at(config, fact.setting) : nullptr;
+    if (value != nullptr && is_product_origin(value->origin)) settings.push_back(fact.setting);
+  }
+  return settings;
+}
 
 }  // namespace
 
@@ -195,14 +232,14 @@ JsonValue with_product_defaults(JsonValue config, bool with_optional_facts) {
 }
 
 std::vector<std::string_view> optional_product_defaults(const JsonValue& config) {
-  std::vector<std::string_view> settings;
-  const DatabaseProduct* product = find_product(text_at(config, "/product"));
-  if (product == nullptr) return settings;
-  for (const ProductFact& fact : product->facts) {
-    const JsonValue* value = fact.condition.is_optional ? value_at(config, fact.setting) : nullptr;
-    if (value != nullptr && is_product_origin(value->origin)) settings.push_back(fact.setting);
-  }
-  return settings;
+  return applied_defaults(config,
+                          [](const ProductFact& fact) { return fact.condition.is_optional; });
+}
+
+std::vector<std::string_view> size_dependent_product_defaults(const JsonValue& config) {
+  return applied_defaults(config, [](const ProductFact& fact) {
+    return fact.condition.is_optional || fact.setting == kSlotsPointer;
+  });
 }
 
 bool select_product_of_shard_list(JsonValue& config, std::string_view database) {

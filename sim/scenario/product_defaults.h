@@ -17,6 +17,8 @@ JsonValue with_product_defaults(JsonValue config, bool with_optional_facts = tru
 
 /// The settings that optional facts gave to this result of with_product_defaults().
 std::vector<std::string_view> optional_product_defaults(const JsonValue& config);
+/// Those, which may be invalid at another cluster size, and the default number of slots.
+std::vector<std::string_view> size_dependent_product_defaults(const JsonValue& config);
 
 /// Makes `database`, whose shard list the config reads, its product; or its database preset if it
 /// is no product. Returns false and changes nothing if the config names that itself.
