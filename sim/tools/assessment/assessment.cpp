@@ -116,6 +116,8 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   std::ranges::move(move_time_metrics(), std::back_inserter(all));
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
+    all.emplace_back(kExpectedTop10Share);
+    std::ranges::move(hottest_key_share_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));
     std::ranges::move(demand_detail_metrics(*config.first), std::back_inserter(all));
   }

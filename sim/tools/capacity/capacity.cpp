@@ -9,6 +9,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
+#include "sim/scenario/product_defaults.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/stored_space.h"
@@ -61,6 +62,14 @@ void reject_one_price_for_different_machines(const ClusterConfig& a, const Clust
       "design or with sweep.zip, or remove it to rank by cores");
 }
 
+/// See SizedCluster::slots.
+std::uint32_t slots_on(JsonValue config, std::uint32_t nodes) {
+  set_value(config, "/cluster/nodes", JsonValue::of_number(std::to_string(nodes)));
+  config = with_product_defaults(std::move(config));
+  const JsonValue* slots = value_at(config, kSlotsSetting);
+  return slots == nullptr ? 0 : static_cast<std::uint32_t>(parse_count(*slots).value.value_or(0));
+}
+
 class CapacitySearch {
  public:
   CapacitySearch(const ConfigFile& config, const CapacityOptions& options)
@@ -99,21 +108,20 @@ class CapacitySearch {
     Capacities all;
     all.waiting_clients = std::ranges::any_of(designs_, &SearchedDesign::closed_loop);
     for (const Expectation& e : options_.objective) all.objective.push_back(describe_slo_met(e));
-    // The first seed's searches of all designs run in parallel, to keep all cores busy.
-    LimitSearches firsts;
-    for (SearchedDesign& d : designs_) {
-      if (!has_challenges_) d.evenness = predict_evenness(d);
-      firsts.push_back(make_first_seed_capacity_search(d));
-    }
-    for (std::size_t i = 0; i < trials_.size(); ++i) trials_[i].attach_to(firsts[i]);
     all.points.resize(designs_.size());
+    LimitSearches firsts;
     if (has_challenges_) {
-      search_in_challenges(firsts, all.points);
+      search_in_challenges(all.points);
     } else {
+      // The first seed's searches of all designs run in parallel, to keep all cores busy.
+      for (SearchedDesign& d : designs_) {
+        d.evenness = predict_evenness(d);
+        firsts.push_back(make_first_seed_capacity_search(d));
+      }
       search_runner_.run(firsts);
       for (std::size_t i = 0; i < designs_.size(); ++i) {
-        all.points[i] = find_capacity_across_seeds(designs_[i], firsts[i]);
-        finish_design(i, firsts[i], all.points[i], {.chance = false});
+        all.points[i] = find_capacity_across_seeds(i, firsts[i]);
+        tell(all.points[i].values, format_progress_line(all.points[i]));
       }
     }
     assess_capacities(config_, options_, all);
@@ -169,23 +177,51 @@ class CapacitySearch {
     return options_.rate ? "no size has headroom" : format_estimate(kMaxThroughput, result.limit);
   }
 
-  /// Sizes a design whose limit is known, and prints its answer.
-  void finish_design(std::size_t index, const LimitSearch& search, SustainedLoad& result,
-                     const RunOptions& options) {
-    if (options_.rate && !result.sized.is_estimate) {
-      SizingProblem problem = sizing_problem(index, result.nodes, options);
-      problem.failed = search.failed;
-      result.sized = size_with_headroom(problem);
+  /// `minimum` is unset for an estimate.
+  FoundSize size_cluster(std::size_t index, const std::optional<Bracket>& minimum,
+                         TrialStore& trials, const RunOptions& options) {
+    const SearchedDesign& design = designs_[index];
+    SizingProblem problem{.cluster = config_.scenario(design.point).cluster,
+                          .nodes_per_shard = design.probe.nodes_per_shard(),
+                          .min_nodes = min_cluster_size(design, options_.spare),
+                          .max_nodes = max_searched_nodes(design),
+                          .tolerance = options_.tolerance,
+                          .goal = goal_with_headroom(),
+                          .minimum = minimum,
+                          .challenges = {""}};
+    if (has_challenges_) {
+      problem.challenges = trials_[index].challenges();
+      problem.may_add_caches = value_at(design.config, kCacheCountSetting) == nullptr;
+      problem.run_with_caches = [&](const TrialRequest& request, std::uint32_t caches) {
+        return trials_[index].run(request, caches, options);
+      };
     }
-    if (SizedCluster& sized = result.sized; sized.nodes > 0) {
+    FoundSize found = size_with_headroom(problem, trials);
+    if (SizedCluster& sized = found.sized; sized.nodes > 0) {
       sized.peak_rate = peak_rate_at(index, sized.nodes);
       const InitialSpace initial = initial_space_of(scenario_at(index, sized.nodes));
       sized.resident = initial.resident;
+      sized.slots = slots_on(design.config, sized.nodes);
       // Trials count the stored data only if it is limited.
       if (std::isnan(sized.fullest_node_bytes))
         sized.fullest_node_bytes = initial.fullest_node_bytes;
     }
-    tell(result.values, format_progress_line(result));
+    return found;
+  }
+
+  SearchGoal goal_with_headroom() const {
+    const bool is_estimate = has_challenges_ && is_quick_sizing(config_, options_);
+    return {.headroom = config_.notes.headroom,
+            .seeds = options_.seeds,
+            .confirms = options_.confirms,
+            .accepts_short_runs = is_estimate,
+            // The placement does not change with the rate.
+            .trusts_harder_values = is_estimate || !options_.rate};
+  }
+
+  static double max_searched_nodes(const SearchedDesign& design) {
+    return std::min(std::max(kMaxSearchedNodes, 2.0 * design.probe.nodes()),
+                    design.probe.max_nodes());
   }
 
   void tell(const Selection& design, const std::string& text) {
@@ -193,33 +229,58 @@ class CapacitySearch {
     if (options_.tell) options_.tell(design.empty() ? text : selection_text(design) + ": " + text);
   }
 
-  SustainedLoad estimate_size(std::size_t index, LimitSearch& search, const RunOptions& options) {
-    const Selection design = without_challenge(config_.points[designs_[index].point].values);
-    const EstimatedSize estimate = estimate_size_with_headroom(
-        sizing_problem(index, 0, options), [&](std::uint32_t nodes, const std::string& challenge) {
-          tell(design,
-               fmt::format("\"{}\" needs {}", challenge, format_counted_noun(nodes, "node")));
-        });
-    search.passed = estimate.passed;
-    search.failed = estimate.failed;
-    SustainedLoad result = limit_in_challenges(designs_[index], search, trials_[index]);
-    result.sized = estimate.sized;
-    result.limiting_challenge = estimate.sized.challenge;
+  SustainedLoad find_rate_in_challenges(std::size_t index, TrialStore& trials) const {
+    constexpr double kMaxSearchedRate = 1e12;
+    const std::vector<std::size_t> tests = first_tests(trials_[index].challenges().size());
+    const double today = trials_[index].configured_rate();
+    Bracket found = find_limit(rate_axis(today, kMaxSearchedRate, options_.tolerance),
+                               {.seeds = options_.seeds}, tests, trials);
+    if (!found.failed) found.passed.reset();
+    SustainedLoad result = limit_in_challenges(designs_[index], found, trials_[index]);
+    if (!found.passed) return result;
+    const Bracket with_headroom =
+        find_limit(rate_axis(today, found.passed->load, options_.tolerance), goal_with_headroom(),
+                   tests, trials);
+    if (with_headroom.passed) result.rate_with_headroom = with_headroom.passed->load;
+    return result;
+  }
+
+  SustainedLoad find_size_in_challenges(std::size_t index, TrialStore& trials,
+                                        const RunOptions& options) {
+    const SearchedDesign& design = designs_[index];
+    if (is_quick_sizing(config_, options_)) {
+      FoundSize estimate = size_cluster(index, {}, trials, options);
+      if (auto& failed = estimate.bracket.failed; failed && failed->passes())
+        failed->failure = estimate.sized.limit + " has too little headroom";
+      if (estimate.bracket.passed) estimate.bracket.failed.reset();
+      SustainedLoad result = limit_in_challenges(design, estimate.bracket, trials_[index]);
+      result.limiting_challenge = estimate.sized.challenge;
+      result.sized = std::move(estimate.sized);
+      return result;
+    }
+    SearchAxis axis =
+        count_axis(min_cluster_size(design, options_.spare), max_searched_nodes(design),
+                   design.probe.nodes_per_shard(), options_.tolerance);
+    axis.last_resort = design.probe.nodes();
+    // A list of shards or classes may allow few other sizes.
+    if (!trials_[index].is_valid_size(axis.first)) start_axis_at(axis, design.probe.nodes());
+    const Bracket minimum = find_limit(axis, {.seeds = options_.seeds},
+                                       first_tests(trials_[index].challenges().size()), trials);
+    SustainedLoad result = limit_in_challenges(design, minimum, trials_[index]);
+    result.sized = size_cluster(index, minimum, trials, options).sized;
     return result;
   }
 
   /// Each design takes one thread, from its first run to its answer.
-  void search_in_challenges(LimitSearches& searches, std::vector<SustainedLoad>& results) {
+  void search_in_challenges(std::vector<SustainedLoad>& results) {
     std::vector<RunRequest> requests;
     for (std::size_t i = 0; i < designs_.size(); ++i) {
       const auto search = [&, i](const RunOptions& options) {
-        if (is_quick_sizing(config_, options_)) {
-          results[i] = estimate_size(i, searches[i], options);
-        } else {
-          searches[i].run(options);
-          results[i] = limit_in_challenges(designs_[i], searches[i], trials_[i]);
-        }
-        finish_design(i, searches[i], results[i], options);
+        TrialStore trials{
+            [&](const TrialRequest& request) { return trials_[i].run(request, 0, options); }};
+        results[i] = options_.rate ? find_size_in_challenges(i, trials, options)
+                                   : find_rate_in_challenges(i, trials);
+        tell(results[i].values, format_progress_line(results[i]));
         return RunRecord{.status = RunStatus::ok};
       };
       requests.push_back({.id = std::to_string(i), .run = search});
@@ -227,33 +288,6 @@ class CapacitySearch {
     for (const RunRecord* record : runner_.run(requests)) {
       if (!record->error.empty()) throw_error(*record);
     }
-  }
-
-  SizingProblem sizing_problem(std::size_t index, std::uint32_t passing_nodes,
-                               const RunOptions& options) {
-    const SearchedDesign& design = designs_[index];
-    SizingProblem problem{.cluster = config_.scenario(design.point).cluster,
-                          .nodes_per_shard = design.probe.nodes_per_shard(),
-                          .min_nodes = min_cluster_size(design, options_.spare),
-                          .max_nodes = std::min(std::max(kMaxSearchedNodes, 2.0 * passing_nodes),
-                                                design.probe.max_nodes()),
-                          .headroom = config_.notes.headroom,
-                          .tolerance = options_.tolerance,
-                          .passing_nodes = passing_nodes,
-                          .may_add_caches = has_challenges_ &&
-                                            value_at(design.config, kCacheCountSetting) == nullptr};
-    problem.challenges =
-        has_challenges_ ? trials_[index].challenges() : std::vector<std::string>(1);
-    problem.seeds = options_.seeds;
-    problem.run = [&, index](std::size_t test, std::uint32_t nodes, std::uint32_t caches) {
-      if (has_challenges_) return trials_[index].run_for_sizing(test, nodes, caches, options);
-      LimitSearch one =
-          make_capacity_search(design, options_.objective, options_.spare, request_rate_of(design));
-      one.test.seed = static_cast<std::uint32_t>(test);
-      one.next = nodes;
-      return try_next_cluster_size(one, options);
-    };
-    return problem;
   }
 
   Scenario scenario_at(std::size_t index, std::uint32_t nodes) const {
@@ -279,27 +313,28 @@ class CapacitySearch {
   LimitSearch make_first_seed_capacity_search(const SearchedDesign& design) const {
     LimitSearch like =
         make_capacity_search(design, options_.objective, options_.spare, request_rate_of(design));
-    if (!options_.rate || has_challenges_) return like;
+    if (!options_.rate) return like;
+    like.max_nodes = max_searched_nodes(design);
     // With an even load, this many nodes would be fully utilized.
-    const double fewest = std::min<double>(
-        design.probe.max_nodes(),
-        round_up_to_whole_shards(like.rate * design.probe.held_peak_factor() /
-                                     design.probe.saturation_rate_per_s() * design.probe.nodes(),
-                                 design.probe.nodes_per_shard()));
-    like.max_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kIdleUtilization);
-    like.max_nodes = std::max<double>(like.max_nodes, design.probe.nodes());  // known to be valid
-    like.next = std::max<double>(fewest, like.nodes);
+    like.first_nodes = like.rate * design.probe.held_peak_factor() /
+                       design.probe.saturation_rate_per_s() * design.probe.nodes();
     return like;
   }
 
   /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
   /// seed's finished search.
-  SustainedLoad find_capacity_across_seeds(const SearchedDesign& design, const LimitSearch& first) {
+  SustainedLoad find_capacity_across_seeds(std::size_t index, const LimitSearch& first) {
+    const SearchedDesign& design = designs_[index];
     SustainedLoad c;
     c.values = config_.points[design.point].values;
     c.nodes_per_shard = design.probe.nodes_per_shard();
     LimitSearches seeds = search_runner_.repeat_with_other_seeds(
         first, make_first_seed_capacity_search(design), options_.seeds);
+    const auto size_from = [&](const Bracket& minimum) {
+      const RunOptions options{.chance = false};
+      TrialStore trials = size_trials_of(seeds, options);
+      c.sized = size_cluster(index, minimum, trials, options).sized;
+    };
     const auto without =
         std::ranges::find_if(seeds, [](const LimitSearch& s) { return std::isnan(s.limit()); });
     if (without != seeds.end()) {
@@ -310,6 +345,7 @@ class CapacitySearch {
         c.runs[0].metrics.keep_only(flag_metrics());
         c.runs[0].metrics.erase(kErrorRate);
       }
+      if (options_.rate) size_from({.failed = without->failed});
       return c;
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.limit());
@@ -317,17 +353,22 @@ class CapacitySearch {
     c.is_estimate = options_.rate ? !can_run_confirm(design.probe.rough_demand())
                                   : first.found.basis == MeasuredThroughput::Basis::estimate;
     c.limit = mean_of(c.limits, kDefaultAlpha);
-    if (options_.rate) c.nodes = search_runner_.min_nodes_for_all_seeds(seeds);
-    if (options_.rate && c.nodes == 0) {
-      c.error = "no cluster size sufficed under every seed";
-      return c;
+    if (options_.rate) {
+      const Bracket minimum = search_runner_.min_nodes_for_all_seeds(seeds);
+      size_from(minimum);
+      if (!minimum.passed) {
+        c.error = "no cluster size sufficed under every seed";
+        return c;
+      }
+      c.nodes = static_cast<std::uint32_t>(minimum.passed->load);
+      for (LimitSearch& s : seeds) s.failed = minimum.failed;
     }
     fill_utilization_and_headroom(design, seeds, c);
     estimate_nodes_needed_if_balanced(design, c);
     return c;
   }
 
-  SustainedLoad limit_in_challenges(const SearchedDesign& design, const LimitSearch& search,
+  SustainedLoad limit_in_challenges(const SearchedDesign& design, const Bracket& search,
                                     const ChallengeTrials& trials) const {
     SustainedLoad c;
     c.values = without_challenge(config_.points[design.point].values);
@@ -338,21 +379,21 @@ class CapacitySearch {
       c.failing_load = search.failed->load;
       c.breaks_first = search.failed->failure;
     }
-    if (std::isnan(search.limit())) {
+    if (!search.passed) {
       c.error = search.failed ? describe_limiting_challenge(c, options_) : "every rate tried holds";
       return c;
     }
-    c.limits.values = {search.limit()};
-    c.limit = {search.limit()};
+    const double limit = search.passed->load;
+    c.limits.values = {limit};
+    c.limit = {limit};
     c.metrics = *search.passed->metrics;
     c.runs.push_back({.metrics = trials.harms_at(*search.passed)});
     c.hottest_utilisation = c.metrics[kMaxUtilization];
     c.mean_utilisation = c.metrics["/metrics/hotspot/node/mean"];
     c.live_utilization = c.metrics[kMeanUtilization];
-    if (options_.rate) c.nodes = static_cast<std::uint32_t>(search.limit());
+    if (options_.rate) c.nodes = static_cast<std::uint32_t>(limit);
     // The rate of a stored run may include what its challenge adds.
-    if (!options_.rate && !config_.resolved)
-      c.headroom = search.limit() / trials.configured_rate() - 1;
+    if (!options_.rate && !config_.resolved) c.headroom = limit / trials.configured_rate() - 1;
     return c;
   }
 

@@ -46,6 +46,7 @@ struct CapacityOptions {
   bool is_configured_rate{};  ///< `rate` is the config's own, so trials keep its load as it is
                               ///< stated
   std::string run_command{};  ///< "shardsim run orders", with the user's options; may be empty
+  bool confirms{};            ///< with challenges and one seed, a close answer gets a SeedCheck
 };
 
 /// One run of a search with challenges.
@@ -91,6 +92,8 @@ struct SustainedLoad {
   double failing_load{NAN};
   std::vector<ChallengeTrial> challenge_trials{};  ///< in the order in which they ran
   SizedCluster sized{};                            ///< only with CapacityOptions::rate
+  /// The highest rate that keeps the headroom in every challenge; NaN if none was found or sought.
+  double rate_with_headroom{NAN};
 
   /// What joining nodes get in the last trial with a join.
   JoinRelief relief() const;

@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/config/readable.h"
 #include "sim/tools/assessment/assessment_output.h"
@@ -59,7 +60,7 @@ class CapacityWriter {
                      (strength.name.empty() ? "" : "; its strength is " + strength.text));
       }
     }
-    doc_.summary(omitted_challenges_line(config_));
+    doc_.summary(omitted_challenges_line(config_, !options_.rate));
     if (config_.resolution && !config_.resolution->challenges_with_own_load.empty()) {
       doc_.summary(fmt::format(
           "Caution: a rate or device count stated in \"{}\" overrides the search's rate there; "
@@ -70,6 +71,7 @@ class CapacityWriter {
       doc_.summary(
           "Estimate: no run can confirm the limit, because expensive requests are too rare or each "
           "node gets too few requests");
+    if (any_limit && has_challenges_ && !options_.rate) doc_.summary(rate_with_headroom_line());
     if (any_limit) write_verdict();
     if (options_.rate) doc_.append(sizing.verdict());
     return std::move(doc_);
@@ -97,7 +99,7 @@ class CapacityWriter {
     if (options_.rate)
       return fmt::format("; the search steps by {:g}% (--tolerance)", 100 * options_.tolerance);
     return fmt::format(
-        "; within {:g}% of the limit (--tolerance), so without headroom; CPU is that in the "
+        "; within {:g}% of the limit (--tolerance); CPU is that at the highest rate, in the "
         "limiting challenge",
         100 * options_.tolerance);
   }
@@ -149,6 +151,8 @@ class CapacityWriter {
     table.columns.push_back(
         options_.rate ? TableColumn{"nodes", Align::right}
                       : TableColumn{max_throughput_column_title(), Align::right, "requests/s"});
+    const bool has_headroom_column = has_challenges_ && !csv && !options_.rate;
+    if (has_headroom_column) table.columns.push_back({"with headroom", Align::right});
     table.columns.push_back({"max CPU", Align::right, "busiest node"});
     table.columns.push_back({"mean CPU", Align::right, "mean node"});
     if (has_challenges_) {
@@ -195,9 +199,35 @@ class CapacityWriter {
       return {limit, readable_percent(design.hottest_utilisation) + " busy",
               readable_percent(design.mean_utilisation)};
     }
-    return {limit, NumberCell{kMaxUtilization, {design.hottest_utilisation}},
-            NumberCell{kMeanUtilization, {design.live_utilization}},
-            NumberCell{kImbalance, {design.imbalance()}}};
+    std::vector<TableCell> cells{limit, NumberCell{kMaxUtilization, {design.hottest_utilisation}},
+                                 NumberCell{kMeanUtilization, {design.live_utilization}},
+                                 NumberCell{kImbalance, {design.imbalance()}}};
+    if (has_challenges_ && !options_.rate) {
+      cells.insert(cells.begin() + 1, std::isnan(design.rate_with_headroom)
+                                          ? std::string{"-"}
+                                          : format_rate(design.rate_with_headroom));
+    }
+    return cells;
+  }
+
+  /// For the design that sustains the most with headroom, and is not flagged.
+  std::string rate_with_headroom_line() const {
+    const SustainedLoad* best = nullptr;
+    for (const SustainedLoad& c : found_.points) {
+      const bool is_flagged = has_multiple_designs() && c.error.empty() &&
+                              ranking_.flags[ranking_.index_of(c.values)] != DesignFlag::none;
+      if (!is_flagged && c.rate_with_headroom > (best == nullptr ? 0 : best->rate_with_headroom))
+        best = &c;
+    }
+    const std::string title = fmt::format("With {:g}% headroom: ", 100 * config_.notes.headroom);
+    if (best == nullptr) return title + "no rate was found";
+    const double today = best->limit.value / (1 + best->headroom);
+    return title + format_rate(best->rate_with_headroom) +
+           (has_multiple_designs() ? " for " + name_in_summary(*best) : "") +
+           (std::isnan(today) ? ""
+                              : fmt::format(", {}x the configured {}",
+                                            readable_ratio(best->rate_with_headroom / today),
+                                            format_rate(today)));
   }
 
   void write_best_design_details(const SustainedLoad& best) {

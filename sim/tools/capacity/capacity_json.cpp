@@ -69,6 +69,7 @@ void add_challenges_to_design_json(const SustainedLoad& result, bool varies_node
   design["limiting_challenge"] =
       result.limiting_challenge.empty() ? Json() : Json(result.limiting_challenge);
   design["fails_at"] = json_of_number(result.failing_load);
+  if (!varies_nodes) design["rate_with_headroom_per_s"] = json_of_number(result.rate_with_headroom);
   for (const ChallengeTrial& trial : result.challenge_trials) {
     design["trials"].push_back({{"challenge", trial.challenge},
                                 {"replication", trial.seed},

@@ -56,16 +56,16 @@ class FurtherSearches {
       // The size must suffice under every seed, so none smaller than the first seed's is tried.
       s.nodes =
           std::max(s.nodes, seed == 0 ? now : static_cast<std::uint32_t>(seeds[0].passed->load));
-      s.next = s.nodes;
       s.max_nodes = 2.0 * now + design.probe.nodes_per_shard();
       if (seed > 0) continue;
       runner_.run(seeds);
       if (!s.passed) return {};
     }
-    runner_.run(seeds);
+    runner_.run(std::span{seeds}.subspan(1));
     if (!std::ranges::all_of(seeds, [](const auto& s) { return s.passed.has_value(); })) return {};
-    const std::uint32_t nodes = runner_.min_nodes_for_all_seeds(seeds);
-    if (nodes == 0) return {};
+    const std::optional<LoadOutcome> passed = runner_.min_nodes_for_all_seeds(seeds).passed;
+    if (!passed) return {};
+    const auto nodes = static_cast<std::uint32_t>(passed->load);
     return OneDown{.nodes = nodes, .more = nodes - now};
   }
 

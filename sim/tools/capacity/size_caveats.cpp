@@ -32,6 +32,50 @@ std::string fullest_node_line(const SizedCluster& sized) {
                                        std::ceil(100 * used)));
 }
 
+std::string_view nodes_label_of(ResourceKind kind) {
+  return kind == ResourceKind::disk ? "disk I/O" : description_of(kind).label();
+}
+
+std::string nodes_by_resource_line(const SizedCluster& sized) {
+  std::vector<std::string> needs;
+  for (const auto& [kind, nodes] : sized.nodes_by_resource)
+    append_unique(needs, fmt::format("{} {}", nodes_label_of(kind), nodes));
+  // At the smallest valid size, each would be that size.
+  if (needs.empty() || sized.limit.empty()) return {};
+  return "Nodes by resource, estimated from demand: " + join_with_commas(needs);
+}
+
+std::string seeds_line(const SizedCluster& sized) {
+  if (sized.is_estimate && sized.is_close)
+    return "Caution: this is close, and another seed may need more nodes; confirm it without "
+           "--quick";
+  const SeedCheck& check = sized.check;
+  if (check.passes == check.seeds && !check.is_wide()) return {};
+  return "Seeds: this size has " + seed_check_text(check);
+}
+
+/// Whole slots cannot be spread evenly over nearly as many shards.
+std::string few_slots_line(const SustainedLoad& design) {
+  constexpr double kRelevantSaving = 0.8;
+  const SizedCluster& sized = design.sized;
+  if (sized.slots == 0 || !(sized.even_nodes < kRelevantSaving * sized.nodes) ||
+      sized.slots >= 2 * sized.nodes / design.nodes_per_shard ||
+      sized.hottest_key_share * sized.slots > 1)
+    return {};
+  const std::uint32_t even =
+      round_up_to_whole_shards(sized.even_nodes, std::lcm(sized.zones, design.nodes_per_shard));
+  return fmt::format(
+      "Slots: the {} slots decide this size, since fewer nodes cannot share them evenly; "
+      "with many more (store.placement.slots), about {} would do",
+      sized.slots, format_cluster_size(even, design.nodes_per_shard));
+}
+
+std::string skipped_challenges_line(const SizedCluster& sized) {
+  std::vector<std::string> names;
+  for (const std::string& name : sized.skipped_challenges) names.push_back('"' + name + '"');
+  return names.empty() ? "" : "Not possible at this size: " + join_with_and(names);
+}
+
 /// Null if the config names no database, or a product that borrows another's costs.
 const Database* named_database_of(const ClusterConfig& cluster) {
   const Database& database = database_presets()[cluster.node.database];
@@ -161,7 +205,11 @@ std::vector<std::string> size_caveats(const ConfigFile& config, const SustainedL
   const auto scenario =
       config.known_scenario(static_cast<std::size_t>(point - config.points.begin()));
   const ClusterConfig& cluster = scenario->cluster;
-  std::vector<std::string> lines{fullest_node_line(sized),
+  std::vector<std::string> lines{nodes_by_resource_line(sized),
+                                 seeds_line(sized),
+                                 few_slots_line(design),
+                                 skipped_challenges_line(sized),
+                                 fullest_node_line(sized),
                                  compaction_reserve_line(design, cluster),
                                  resident_memory_line(sized.resident, cluster.node.storage),
                                  disk_writes_line(sized, cluster.node.storage),

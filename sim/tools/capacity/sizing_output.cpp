@@ -16,7 +16,9 @@
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/resolver.h"
+#include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/design_names.h"
+#include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/search/cluster_size.h"
 
 namespace shardsim {
@@ -51,6 +53,20 @@ Selection values_beside_design_name(const SustainedLoad& design, const Capacitie
     return v.first == kPointName || std::ranges::count(settings, v.first) == 0;
   });
   return values;
+}
+
+/// Whether the most loaded instance of the limiting resource has over twice the mean demand.
+bool is_limit_uneven(const SizedCluster& sized) {
+  return 2 * sized.even_nodes < sized.failing_nodes;
+}
+
+/// The setting that makes some keys hot or large under normal load.
+std::string_view skew_setting_of(const ConfigFile& config) {
+  const JsonValue& stated =
+      config.resolution ? config.resolution->first.config : config.points[0].config;
+  if (value_at(stated, "/workload/trace/file") != nullptr) return "workload.trace";
+  return value_at(stated, "/workload/largest") != nullptr ? "workload.largest"
+                                                          : "workload.keys.distribution";
 }
 
 }  // namespace
@@ -121,6 +137,9 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
   const SizedCluster& sized = design.sized;
   const auto if_sized = [&](double value) { return json_of_number(sized.nodes > 0 ? value : NAN); };
   const ChallengeStrength strength = limiting_strength(design);
+  nlohmann::ordered_json by_resource = nlohmann::ordered_json::object();
+  for (const auto& [kind, nodes] : sized.nodes_by_resource)
+    by_resource[std::string{description_of(kind).name}] = nodes;
   return {{"nodes", if_sized(sized.nodes)},
           {"caches", if_sized(sized.caches)},
           {"routers", if_sized(sized.routers)},
@@ -134,13 +153,16 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
           {"space_utilization", if_sized(sized.space_utilization)},
           {"recommended", sized.is_recommended},
           {"estimate", sized.is_estimate},
-          {"peak_rate_per_s", json_of_number(sized.peak_rate)}};
+          {"peak_rate_per_s", json_of_number(sized.peak_rate)},
+          {"nodes_by_resource", std::move(by_resource)},
+          {"seed_check", sized.check.seeds > 0 ? seed_check_json(sized.check) : nullptr}};
 }
 
 void SizingOutput::append_columns_to(DataTable& csv) const {
   const std::size_t width = csv.columns.size();
   for (std::size_t i = 0; i < found_.points.size(); ++i) {
-    const nlohmann::ordered_json members = json_of(found_.points[i]);
+    nlohmann::ordered_json members = json_of(found_.points[i]);
+    for (const char* nested : {"nodes_by_resource", "seed_check"}) members.erase(nested);
     csv.rows[i].resize(width, TableCell{""});
     for (const auto& [name, value] : members.items()) {
       if (i == 0) csv.columns.push_back({"sized." + name});
@@ -169,13 +191,50 @@ std::string SizingOutput::what_would_help(const SustainedLoad& design) const {
   const SizeLimit limit = design.sized.limit_kind;
   std::vector<std::string> ways;
   if (limit == SizeLimit::cpu) ways.emplace_back("more cores per node");
-  if (limit == SizeLimit::space)
-    ways.emplace_back("more space per node, or a design that splits its largest partition key");
+  if (limit == SizeLimit::space) ways.emplace_back("more space per node");
+  if (limit == SizeLimit::space && is_limit_uneven(design.sized))
+    ways.emplace_back("a design that splits its largest partition key");
   // A challenge's load stores nothing.
   if (const ChallengeStrength strength = limiting_strength(design);
       strength.is_of_workload && limit != SizeLimit::space)
     ways.push_back("a lower " + strength.name);
   return fmt::format("{}", fmt::join(ways, ", or "));
+}
+
+/// Empty unless one key has more than twice a node's share of the requests.
+std::string SizingOutput::hot_key_clause(const SustainedLoad& design) const {
+  const SizedCluster& sized = design.sized;
+  if (sized.hottest_key_share * sized.failing_nodes <= 2) return {};
+  if (sized.limit_kind == SizeLimit::space) {
+    return is_limit_uneven(sized)
+               ? fmt::format(": one key stores too much ({})", skew_setting_of(config_))
+               : "";
+  }
+  const ChallengeStrength strength = limiting_strength(design);
+  return fmt::format(": one key has {} of the requests ({})",
+                     format_percent(sized.hottest_key_share),
+                     strength.is_of_workload ? strength.assignment()
+                     : sized.challenge.empty() || sized.normal_nodes == 0 || !strength.name.empty()
+                         ? std::string{skew_setting_of(config_)}
+                         : "in \"" + sized.challenge + '"');
+}
+
+/// Empty if the design has a size, or if this would add nothing to its error.
+std::string SizingOutput::no_size_line(const SustainedLoad& design) const {
+  const SizedCluster& sized = design.sized;
+  const std::string ways = what_would_help(design);
+  const std::string hot_key = hot_key_clause(design);
+  if (sized.nodes > 0 || sized.limit.empty() ||
+      (design.nodes == 0 && ways.empty() && hot_key.empty() && sized.normal_nodes == 0))
+    return {};
+  const std::string name = name_of(design);
+  std::string line = fmt::format(
+      "No size {}{}{}{}", design.nodes > 0 || sized.is_estimate ? "has headroom" : "holds",
+      name.empty() ? "" : " for \"" + name + '"', hot_key, ways.empty() ? "" : "; try " + ways);
+  if (sized.normal_nodes > 0)
+    line +=
+        "; normal load needs " + format_cluster_size(sized.normal_nodes, design.nodes_per_shard);
+  return line;
 }
 
 std::string SizingOutput::run_command(const SustainedLoad& design) const {
@@ -205,13 +264,7 @@ Document SizingOutput::verdict() const {
     const ChallengeStrength strength = limiting_strength(design);
     if (!strength.name.empty() && !design.sized.limit.empty())
       append_unique(strengths, strength.text);
-    const std::string ways = what_would_help(design);
-    if (design.sized.nodes > 0 || design.sized.limit.empty() || (design.nodes == 0 && ways.empty()))
-      continue;
-    const std::string name = name_of(design);
-    doc.summary(fmt::format(
-        "No size {}{}{}", design.nodes > 0 || design.sized.is_estimate ? "has headroom" : "holds",
-        name.empty() ? "" : " for \"" + name + '"', ways.empty() ? "" : "; try " + ways));
+    doc.summary(no_size_line(design));
   }
   if (!strengths.empty()) doc.summary("Strengths: " + join_with_commas(strengths));
   for (const SustainedLoad& design : found_.points) {

@@ -26,6 +26,8 @@ class SizingOutput {
   std::string name_of(const SustainedLoad& design) const;
   ChallengeStrength limiting_strength(const SustainedLoad& design) const;
   std::string recommendation(const SustainedLoad& design) const;
+  std::string hot_key_clause(const SustainedLoad& design) const;
+  std::string no_size_line(const SustainedLoad& design) const;
   std::string what_would_help(const SustainedLoad& design) const;
   std::string run_command(const SustainedLoad& design) const;
 

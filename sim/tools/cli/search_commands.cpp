@@ -196,6 +196,8 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   options.run_command = run_command_of(arguments, config);
   if (config.first->challenge.on) options.seeds = config.replications;
   if (arguments.seeds > 0) options.seeds = arguments.seeds;
+  options.confirms =
+      config.first->challenge.on && arguments.seeds == 0 && config.notes.confirms_close_answers();
   if (!arguments.tolerance.empty())
     options.tolerance = parse_tolerance_option(arguments.tolerance, config);
   options.objective = slo_from_option_or_config(arguments.objective, config);

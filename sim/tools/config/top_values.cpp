@@ -62,7 +62,7 @@ void read_replications_setting(const JsonValue& value, ConfigFile& config,
                       compact_json_text(value) + " is not a whole number from 1 to 10000");
   }
   config.replications = static_cast<std::uint32_t>(n);
-  config.replications_given = true;
+  config.replications_given = config.notes.has_stated_seeds = true;
 }
 
 }  // namespace

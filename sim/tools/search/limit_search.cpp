@@ -10,8 +10,7 @@
 #include "sim/metrics/design_checks.h"
 #include "sim/metrics/limit_usage.h"
 #include "sim/metrics/utilization_levels.h"
-#include "sim/tools/search/challenge_steps.h"
-#include "sim/tools/search/cluster_size.h"
+#include "sim/tools/search/find_limit.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -235,31 +234,9 @@ void find_max_throughput_with_events(LimitSearch& search, const RunOptions& opti
   found.without_events = std::make_shared<const MeasuredThroughput>(std::move(steady.found));
 }
 
-void choose_next_cluster_size(LimitSearch& search, int& steps_down) {
-  const double minimum = search.nodes;
-  const LoadProbe& probe = *search.test.probe;
-  const std::uint32_t unit = probe.nodes_per_shard();
-  if (!search.passed) {
-    const double failed = search.failed->load;
-    const double largest =
-        std::min<double>(round_up_to_whole_shards(search.max_nodes, unit), probe.max_nodes());
-    search.next = std::max(std::round(failed / unit * search.step) * unit, failed + unit);
-    search.step = std::min(search.step * search.step, kMaxLoadStep);
-    if (search.next > largest) search.next = failed < largest ? largest : 0;
-  } else if (!search.failed) {
-    const double nodes = search.passed->load;
-    search.next = nodes <= minimum ? 0 : std::max(minimum, nodes - unit * std::exp2(steps_down++));
-  } else {
-    constexpr double kFinalGap = 0.01;
-    const double gap = search.passed->load - search.failed->load;
-    const bool narrow = gap <= std::max<double>(unit, kFinalGap * search.failed->load);
-    search.next = narrow ? 0 : search.failed->load + std::floor(gap / unit / 2) * unit;
-  }
-}
-
 /// As for max throughput, the size must suffice without the events too.
-LoadOutcome try_cluster_size(LoadTest& test, double rate, std::uint32_t nodes,
-                             const RunOptions& options) {
+LoadOutcome run_on_cluster_size(LoadTest& test, double rate, std::uint32_t nodes,
+                                const RunOptions& options) {
   const RequestDemand& demand = test.probe->rough_demand(nodes);
   if (!test.probe->is_limited_without_events()) return test.run(rate, nodes, demand, options);
   LoadTest steady = test_without_events(test);
@@ -275,47 +252,57 @@ LoadOutcome try_cluster_size(LoadTest& test, double rate, std::uint32_t nodes,
   return outcome;
 }
 
-/// Whether no larger cluster can pass, given that none has so far.
-bool are_more_nodes_useless(const LoadOutcome& latest, const std::optional<LoadOutcome>& smaller) {
-  if (latest.metrics == nullptr) return false;
-  if (latest.space_usage > 1) return smaller && does_data_stay_on_one_node(latest, *smaller);
-  const double utilization = (*latest.metrics)[kMaxUtilization];
-  // No size relieves routers or a quota, unless retries due to saturated nodes load them.
-  if (latest.cluster_wide && utilization < kLimitingUtilization) return true;
-  // Below this utilization, queues add less than one service time to a latency.
-  constexpr double kShortQueues = 0.5;
-  // If this much of the gap to the SLO remains, closing it takes 20 such steps: 3,000 times the
-  // nodes.
-  constexpr double kRemainingGap = 0.95;
-  return smaller && utilization < kShortQueues && is_much_larger(latest, *smaller) &&
-         std::log(std::max(latest.slo_ratio, 1.0)) >= kRemainingGap * std::log(smaller->slo_ratio);
+void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
+  SearchAxis axis = cluster_size_axis(search, search.nodes);
+  axis.first = std::max(axis.first, search.first_nodes);
+  TrialStore trials{[&](const TrialRequest& request) {
+    return search.tried_sizes.emplace_back(try_cluster_size(search, request.value, options));
+  }};
+  Bracket found = find_limit(axis, {}, {0}, trials);
+  search.passed = std::move(found.passed);
+  search.failed = std::move(found.failed);
 }
 
-void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
-  for (int steps_down = 0; search.next > 0;) {
-    LoadOutcome outcome = try_next_cluster_size(search, options);
-    const bool hopeless =
-        !search.passed && !outcome.passes() && are_more_nodes_useless(outcome, search.failed);
-    if (outcome.space_usage > 1) {  // the data needs so many nodes, however idle they are
-      search.step = std::max(search.step, outcome.space_usage);
-      search.max_nodes =
-          std::max(search.max_nodes, std::min(outcome.load * search.step, kMaxSearchedNodes));
-    }
-    (outcome.passes() ? search.passed : search.failed) = std::move(outcome);
-    search.next = 0;
-    if (!hopeless) choose_next_cluster_size(search, steps_down);
-  }
+/// A trial's utilization stops at 100%, so the demand of its requests tells the size of an
+/// overload.
+ResourceNeeds needs_of_size_trial(const LimitSearch& search, const LoadOutcome& trial) {
+  ResourceNeeds needs = trial.metrics != nullptr ? trial.metrics->needs() : ResourceNeeds{};
+  if (trial.passes() || (trial.metrics != nullptr && needs.bound != DemandBound::lower))
+    return needs;
+  const LoadProbe& probe = *search.test.probe;
+  const RequestDemand& demand = probe.rough_demand(static_cast<std::uint32_t>(trial.load));
+  const double load = search.rate / probe.bound(demand);
+  if (load <= 1) return needs;
+  needs.demand[demand.bottleneck().kind] = load;
+  needs.bound = {};
+  return needs;
 }
 
 }  // namespace
 
-LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options) {
+SearchAxis cluster_size_axis(const LimitSearch& search, double min) {
+  constexpr double kTolerance = 0.01;
   const LoadProbe& probe = *search.test.probe;
-  const auto nodes = static_cast<std::uint32_t>(search.next);
+  return count_axis(min, std::min(search.max_nodes, probe.max_nodes()), probe.nodes_per_shard(),
+                    kTolerance);
+}
+
+LoadOutcome try_cluster_size(LimitSearch& search, double nodes, const RunOptions& options) {
+  const LoadProbe& probe = *search.test.probe;
   try {
-    LoadOutcome outcome = try_cluster_size(search.test, search.rate, nodes, options);
+    LoadOutcome outcome =
+        run_on_cluster_size(search.test, search.rate, static_cast<std::uint32_t>(nodes), options);
     outcome.load = nodes;
+    outcome.needs = needs_of_size_trial(search, outcome);
     if (outcome.metrics == nullptr) return outcome;
+    // No size relieves routers or a quota, unless retries due to saturated nodes load them.
+    const double utilization = (*outcome.metrics)[kMaxUtilization];
+    outcome.is_hopeless = outcome.cluster_wide && utilization < kLimitingUtilization;
+    // More nodes would only dilute the keys that have lost too many replicas.
+    constexpr double kLightUtilization = 0.25;
+    if (search.test.spare.any() && utilization < kLightUtilization && !outcome.passes() &&
+        (*outcome.metrics)[kErrorRate] > kUsualFailures)
+      outcome.is_hopeless = true;
     Observations seen{.limits = measured_limit_usage(
                           [&](const std::string& metric) { return (*outcome.metrics)[metric]; })};
     // The other limits flag a design at any size.
@@ -333,14 +320,13 @@ LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options
   } catch (const UsageError& e) {
     if (nodes >= probe.nodes()) throw;
     // A smaller cluster may lack a node that an event names. That says nothing about its load.
-    return {.load = search.next,
+    return {.load = nodes,
             .failure = fmt::format("the config is invalid ({})", e.what()),
             .invalid = true};
   }
 }
 
 void LimitSearch::run(const RunOptions& options) {
-  if (challenges.count > 0) return find_limit_in_challenges(*this, options);
   if (rate > 0) return find_fewest_nodes(*this, options);
   if (test.probe->is_limited_without_events())
     return find_max_throughput_with_events(*this, options);

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "sim/tools/search/load_trial.h"
+#include "sim/tools/search/search_axis.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
@@ -21,21 +21,11 @@ inline constexpr double kRunsPerSearch = 4;
 /// A multiple of the bound that a run should sustain: two standard errors below it.
 inline constexpr double kJustBelowBound = 1 - 2 * kDemandPrecision;
 
-/// A design that fails below this utilization gains nothing from less load or more nodes.
-inline constexpr double kIdleUtilization = 0.03;
-
 /// No search tries more nodes, unless the config has them.
 inline constexpr double kMaxSearchedNodes = 10'000;
 
-/// The tests that a load must all pass: each challenge under the first seed, then under the next.
-struct ChallengeTests {
-  std::size_t count{};  ///< of challenges
-  std::uint32_t seeds{1};
-  double tolerance{};  ///< see CapacityOptions
-  std::function<LoadOutcome(std::size_t test, double load, const RunOptions&)> run{};
-};
-
-/// The search for one design's limit under one seed: its max throughput, or the fewest nodes.
+/// The search for one design's limit under one seed, without challenges: its max throughput, or the
+/// fewest nodes.
 struct LimitSearch {
   LoadTest test;
   std::uint32_t nodes{};  ///< the cluster size, or its minimum in a search for the size
@@ -43,17 +33,15 @@ struct LimitSearch {
   /// searched for, this search only measures its own demand.
   std::optional<MeasuredThroughput> similar{};
 
-  double rate{};     ///< the rate to size the cluster for; 0 in a search for max throughput
-  double next{};     ///< the size to try next; 0 once the search is over
-  double step{1.2};  ///< the ratio of consecutive sizes, which grows until one passes
+  double rate{};         ///< the rate to size the cluster for; 0 in a search for max throughput
+  double first_nodes{};  ///< the size to try first
   double max_nodes{};
 
   /// The passing and the failing run that are closest to the limit, if there are such runs.
   std::optional<LoadOutcome> passed{};
   std::optional<LoadOutcome> failed{};
   MeasuredThroughput found{};
-  /// If there are any, they replace `test` and cover all seeds, and `next` is the first load.
-  ChallengeTests challenges{};
+  std::vector<LoadOutcome> tried_sizes{};
 
   /// Runs the search in the caller's thread. Throws UsageError if the config is
   /// invalid.
@@ -62,8 +50,11 @@ struct LimitSearch {
   double limit() const { return rate == 0 ? found.rate : passed ? passed->load : NAN; }
 };
 
-/// Tests LimitSearch::next nodes, without challenges.
-LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options);
+/// The sizes that a search without challenges tells apart, from `min` nodes on.
+SearchAxis cluster_size_axis(const LimitSearch& search, double min);
+
+/// Tests LimitSearch::rate on this many nodes.
+LoadOutcome try_cluster_size(LimitSearch& search, double nodes, const RunOptions& options);
 
 /// The bound from the demand alone, to kCoarsePrecision. `first` is the result under the first
 /// seed; may be null.

@@ -123,9 +123,11 @@ void shorten_failover(JsonValue& config) {
   }
 }
 
-/// Removes the product's optional defaults, which may be invalid at another cluster size.
-void unresolve_optional_defaults(JsonValue& resolved, const JsonValue& config) {
-  for (const std::string_view setting : optional_product_defaults(with_product_defaults(config))) {
+/// Removes the product's defaults that follow the cluster size, so that each trial resolves them
+/// anew.
+void unresolve_size_dependent_defaults(JsonValue& resolved, const JsonValue& config) {
+  for (const std::string_view setting :
+       size_dependent_product_defaults(with_product_defaults(config))) {
     const std::size_t last = setting.rfind('/');
     const JsonValue* parent = value_at(resolved, setting.substr(0, last));
     if (parent == nullptr) continue;
@@ -187,7 +189,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   has_planner_ = scenario.system_properties().has_planner;
   topology_ = scenario.cluster.topology;
   resolved_ = settings_to_vary(scenario, config, file);
-  unresolve_optional_defaults(resolved_, config);
+  unresolve_size_dependent_defaults(resolved_, config);
   nodes_per_shard_ = scenario.system_properties().nodes_per_shard;
   if (const JsonValue* slots = value_at(resolved_, kSlotsSetting);
       slots != nullptr && slots->is_number())

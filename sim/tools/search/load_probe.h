@@ -89,7 +89,8 @@ class LoadProbe {
   std::uint32_t nodes() const { return nodes_; }
   /// Cluster sizes are multiples of this; see SystemProperties.
   std::uint32_t nodes_per_shard() const { return nodes_per_shard_; }
-  /// The largest cluster in which each shard has a hash slot; infinite for other placements.
+  /// The largest cluster in which each shard has a hash slot; infinite without a fixed number of
+  /// slots.
   double max_nodes() const { return max_nodes_; }
   const TopologyConfig& topology() const { return topology_; }
   bool is_trace_replay() const { return trace_; }

@@ -48,32 +48,45 @@ LimitSearches SearchRunner::repeat_with_other_seeds(const LimitSearch& first,
     LimitSearch& s = all.emplace_back(search_template);
     s.test.seed = seed;
     s.similar = first.found;
-    s.next = first.limit();
-    s.step = 1;
+    s.first_nodes = first.limit();
   }
   run(std::span{all}.subspan(1));
   return all;
 }
 
-std::uint32_t SearchRunner::min_nodes_for_all_seeds(LimitSearches& seeds) {
-  constexpr int kTries = 6;
-  for (int i = 0; i < kTries; ++i) {
-    double largest = 0;
-    for (const LimitSearch& s : seeds) largest = std::max(largest, s.passed ? s.passed->load : 0);
-    bool all = true;
-    for (LimitSearch& s : seeds) {
-      if (s.passed && s.passed->load == largest) continue;
-      all = false;
-      s.next = largest;
-      s.passed.reset();
-      const double smaller = largest - s.test.probe->nodes_per_shard();
-      if (!s.failed || s.failed->load < smaller) s.failed = LoadOutcome{.load = smaller};
-      s.step = 1;
-    }
-    if (all) return static_cast<std::uint32_t>(largest);
-    run(seeds);
+TrialStore size_trials_of(LimitSearches& seeds, const RunOptions& options) {
+  TrialStore trials{[&seeds, options](const TrialRequest& request) {
+    LimitSearch& search = seeds[request.seed];
+    return search.tried_sizes.emplace_back(try_cluster_size(search, request.value, options));
+  }};
+  for (const LimitSearch& search : seeds) {
+    for (const LoadOutcome& trial : search.tried_sizes) trials.add(0, search.test.seed, trial);
   }
-  return 0;
+  return trials;
+}
+
+Bracket SearchRunner::min_nodes_for_all_seeds(LimitSearches& seeds) {
+  const LimitSearch& largest = *std::ranges::max_element(seeds, {}, &LimitSearch::limit);
+  const auto events = [&] {
+    double sum = 0;
+    for (const LimitSearch& s : seeds) sum += s.test.events;
+    return sum;
+  };
+  Bracket found;
+  const auto search = [&](const RunOptions& options) {
+    const double before = events();
+    TrialStore trials = size_trials_of(seeds, options);
+    found = find_limit(cluster_size_axis(largest, largest.limit()),
+                       {.seeds = static_cast<std::uint32_t>(seeds.size())}, {0}, trials);
+    if (!found.failed) found.failed = largest.failed;
+    for (LimitSearch& s : seeds) {
+      if (found.passed) s.passed = trials.at({0, found.passed->load, s.test.seed});
+    }
+    return RunRecord{.status = RunStatus::ok, .events = events() - before};
+  };
+  const RunRecord* record = runner_.run({{.id = std::to_string(runner_.runs()), .run = search}})[0];
+  if (!record->error.empty()) throw_error(*record);
+  return found;
 }
 
 }  // namespace shardsim

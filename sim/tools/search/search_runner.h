@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/search/find_limit.h"
 #include "sim/tools/search/limit_search.h"
 
 namespace shardsim {
@@ -27,6 +28,9 @@ std::uint32_t min_cluster_size(const SearchedDesign& design, const Spare& spare)
 LimitSearch make_capacity_search(const SearchedDesign& design, const std::vector<Expectation>& slo,
                                  const Spare& spare, double rate);
 
+/// The trials of these searches for a size, one search per seed. They must stay in place.
+TrialStore size_trials_of(LimitSearches& seeds, const RunOptions& options);
+
 /// Runs searches without challenges in parallel, one per thread.
 class SearchRunner {
  public:
@@ -40,9 +44,9 @@ class SearchRunner {
   /// `search_template`.
   LimitSearches repeat_with_other_seeds(const LimitSearch& first,
                                         const LimitSearch& search_template, std::uint32_t seeds);
-  /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
-  /// is not monotonic in the size, so a candidate size runs under every seed.
-  std::uint32_t min_nodes_for_all_seeds(LimitSearches& seeds);
+  /// The fewest nodes that suffice under every seed, each of which has found a size. Balance is not
+  /// monotonic in the size, so every seed runs at the answer, and that becomes its `passed`.
+  Bracket min_nodes_for_all_seeds(LimitSearches& seeds);
   /// The events simulated so far.
   double events() const { return runner_.events(); }
 

@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/metrics/resource_kinds.h"
 #include "sim/scenario/stored_space.h"
+#include "sim/tools/values/seed_check.h"
 
 namespace shardsim {
 
@@ -39,6 +41,16 @@ struct SizedCluster {
   /// The share of each service time in the nodes' CPU time, in the run that sets the `limit`.
   std::vector<std::pair<std::string, double>> cost_shares{};
   std::vector<std::string> move_times{};  ///< a line for the longest move of each kind
+  /// The nodes that CPU, disk space and any other tight resource would need alone, the most first.
+  std::vector<std::pair<ResourceKind, std::uint32_t>> nodes_by_resource{};
+  SeedCheck check{};
+  bool is_close{};                                ///< see is_close_to_threshold()
+  std::vector<std::string> skipped_challenges{};  ///< which a cluster of this size cannot face
+  std::uint32_t slots{};  ///< that the config or its product has at this size; 0 without any
+  // Of the run that sets the `limit`, if that is a resource.
+  std::uint32_t failing_nodes{};
+  double hottest_key_share{};
+  double even_nodes{NAN};  ///< that would give the resource headroom if its demand were even
 };
 
 }  // namespace shardsim

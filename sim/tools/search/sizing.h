@@ -1,16 +1,16 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "sim/tools/search/load_trial.h"
+#include "sim/cluster/cluster_config.h"
+#include "sim/tools/search/find_limit.h"
 #include "sim/tools/search/sized_cluster.h"
 
-// From the bare minimum of nodes to the machines that leave headroom, and the cheapest design.
+// The machines that leave headroom in every resource and challenge.
 
 namespace shardsim {
 
@@ -19,33 +19,22 @@ struct SizingProblem {
   std::uint32_t nodes_per_shard{1};
   std::uint32_t min_nodes{};  ///< the smallest valid size
   double max_nodes{};
-  double headroom{};
   double tolerance{};  ///< see CapacityOptions
-  /// The closest runs of the search for the bare minimum.
-  std::uint32_t passing_nodes{};  ///< 0 if none has passed
-  std::optional<LoadOutcome> failed{};
-  /// A size must pass each of them under each seed; see ChallengeTests. Without challenges, there
-  /// is one empty name.
-  std::vector<std::string> challenges{};
-  std::uint32_t seeds{};
+  SearchGoal goal{};   ///< with a headroom; it accepts short runs for an estimate
+  /// The search for the bare minimum; unset for an estimate.
+  std::optional<Bracket> minimum{};
+  std::vector<std::string> challenges{};  ///< by test; without challenges, one empty name
   bool may_add_caches{};
-  /// `caches` is 0 for the config's count.
-  std::function<LoadOutcome(std::size_t test, std::uint32_t nodes, std::uint32_t caches)> run{};
+  /// A trial on that many nodes, with a count of caches other than the config's.
+  std::function<LoadOutcome(const TrialRequest&, std::uint32_t caches)> run_with_caches{};
 };
 
-SizedCluster size_with_headroom(const SizingProblem& problem);
-
-struct EstimatedSize {
+struct FoundSize {
   SizedCluster sized{};
-  std::optional<LoadOutcome> passed{};  ///< the limiting challenge's run at that size
-  std::optional<LoadOutcome> failed{};  ///< the last run, if no size has headroom
+  Bracket bracket{};
 };
 
-/// Visits each test once, and grows the cluster until the test has headroom. It needs no search for
-/// the bare minimum, and repeats only joins and leaves at the final size. `on_growth` gets each new
-/// size, with the challenge that needs it.
-EstimatedSize estimate_size_with_headroom(
-    const SizingProblem& problem,
-    const std::function<void(std::uint32_t nodes, const std::string& challenge)>& on_growth);
+/// `trials` are those over the nodes, with the config's caches.
+FoundSize size_with_headroom(const SizingProblem& problem, TrialStore& trials);
 
 }  // namespace shardsim

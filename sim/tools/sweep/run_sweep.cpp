@@ -20,6 +20,8 @@
 #include "sim/tools/scorecard/runs/breaking_point.h"
 #include "sim/tools/scorecard/runs/challenge_runs.h"
 #include "sim/tools/scorecard/runs/growth_limit.h"
+#include "sim/tools/scorecard/runs/hot_key_in_outage.h"
+#include "sim/tools/scorecard/runs/seed_checks.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/sweep/search_cost.h"
 #include "sim/tools/sweep/seed_race.h"
@@ -128,6 +130,22 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
                   summary_json(ranked));
   } catch (const RunError& e) {
     sweep.error = e.what();
+  }
+}
+
+/// These runs have no files.
+void add_further_runs_of_verdict(const ConfigFile& config, std::uint32_t jobs, SweepResult& sweep) {
+  for (;;) {
+    const RankedSweep ranked{config, sweep};
+    SeedChecks checks = check_close_recommendations(config, ranked.ranking, jobs);
+    if (!checks.empty()) {
+      sweep.seed_checks.merge(checks);
+      continue;
+    }
+    sweep.breaking_point = find_breaking_point(config, ranked.ranking, jobs);
+    sweep.growth_limit = find_growth_limit(config, ranked.ranking, jobs);
+    sweep.hot_key_in_outage = test_hot_key_in_outage(config, ranked.ranking);
+    return;
   }
 }
 
@@ -339,11 +357,7 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   ThroughputMeter meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, &folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
-  if (!config.challenges.empty()) {
-    const RankedSweep ranked{config, sweep};
-    sweep.breaking_point = find_breaking_point(config, ranked.ranking, options.jobs);
-    sweep.growth_limit = find_growth_limit(config, ranked.ranking, options.jobs);
-  }
+  if (!config.challenges.empty()) add_further_runs_of_verdict(config, options.jobs, sweep);
   check_expectations_and_write_summary(config, sweep, options, folder);
   sweep.replaced_other_settings = earlier.has_lost_results(files_of_skipped_runs(config, sweep));
   return sweep;

@@ -63,6 +63,8 @@ struct SweepResult {
   bool replaced_other_settings{};         ///< results of other settings or another model are gone
   std::optional<BreakingPoint> breaking_point{};
   std::optional<GrowthLimit> growth_limit{};
+  SeedChecks seed_checks{};
+  std::optional<HotKeyInOutage> hot_key_in_outage{};
 };
 
 /// Runs all points of a config. Each result is written into the folder at once, and `index.csv`,

@@ -229,6 +229,8 @@ RankingCriteria criteria_of_sweep(const ConfigFile& config, const SweepResult& s
   criteria.notes = config.notes;
   criteria.notes.breaking_point = sweep.breaking_point;
   criteria.notes.growth_limit = sweep.growth_limit;
+  criteria.notes.seed_checks = sweep.seed_checks;
+  criteria.notes.hot_key_in_outage = sweep.hot_key_in_outage;
   if (config.first->challenge.on) criteria.unswept_challenge = config.first->challenge.name;
   return criteria;
 }

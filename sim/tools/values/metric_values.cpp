@@ -10,6 +10,7 @@
 #include "sim/metrics/move_times.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/resources.h"
+#include "sim/tools/values/hot_key_metrics.h"
 
 namespace shardsim {
 
@@ -206,6 +207,24 @@ void MetricValues::keep_only(std::span<const std::string> paths) {
   }
   numbers_ = std::move(kept);
   source_.reset();
+}
+
+std::vector<std::string> hottest_key_share_metrics() {
+  std::vector<std::string> all;
+  for (int rank = 0; rank < 10; ++rank)
+    all.push_back("/metrics/hotspot/key/hottest/" + std::to_string(rank) + "/share");
+  return all;
+}
+
+double top_1_share_of(const MetricValues& run) {
+  return std::max(run.value_or("/metrics/workload/top_1_share/expected", 0),
+                  run.value_or(kHottestKeyShare, 0));
+}
+
+double top_10_share_of(const MetricValues& run) {
+  double measured = 0;  // the workload's own shares omit its extra requests
+  for (const std::string& metric : hottest_key_share_metrics()) measured += run.value_or(metric, 0);
+  return std::max(run.value_or(kExpectedTop10Share, 0), measured);
 }
 
 bool imbalance_omits_idle_nodes(const MetricValues& run) {

@@ -90,6 +90,12 @@ bool imbalance_omits_idle_nodes(const MetricValues& run);
 /// Whether saturation caps the imbalance that output shows, since the run's demand is unknown.
 bool is_imbalance_capped(const MetricValues& run);
 
+inline constexpr const char* kExpectedTop10Share = "/metrics/workload/top_10_share/expected";
+std::vector<std::string> hottest_key_share_metrics();
+/// The share of the requests for the hottest key, or the ten hottest; 0 if it is unknown.
+double top_1_share_of(const MetricValues& run);
+double top_10_share_of(const MetricValues& run);
+
 /// The endings of an operation's main metrics.
 inline constexpr std::array kMainOperationMetrics{
     "/completed",      "/failed/total",   "/throughput_per_s", "/latency_us/completed/mean",

@@ -40,6 +40,13 @@ struct BreakingPoint {
   std::string failed_with_batches{};   ///< the first challenge without headroom in that case
 };
 
+/// The recommended design in two of its challenges at once.
+struct HotKeyInOutage {
+  std::string hot_key{};  ///< the name of a challenge, as is `outage`
+  std::string outage{};
+  std::string failure{};  ///< empty if it holds
+};
+
 /// The load beyond which more nodes no longer give a design its headroom.
 struct GrowthLimit {
   Selection design{};

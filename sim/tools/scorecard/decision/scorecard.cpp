@@ -20,6 +20,10 @@ ScorecardCell with_problem_notes(ScorecardCell cell, const ProblemNotes& notes) 
   if (cell.run == nullptr) return cell;
   cell.is_applicable = !notes.inapplicable.contains(cell.run->point);
   cell.guarantees_fresh_reads = notes.with_fresh_reads.contains(cell.run->point);
+  if (const auto check = notes.seed_checks.find(without_challenge(cell.run->point));
+      check != notes.seed_checks.end() &&
+      check->second.challenge == cell.run->metrics.challenge()->name)
+    cell.check = check->second;
   if (!cell.needs.has_headroom(cell.wanted_headroom)) return cell;
   const DesignCheck failure = cell.run->metrics.challenge()->verdict.failure;
   const auto slow = notes.slow_failovers.find(cell.run->point);
@@ -63,7 +67,9 @@ void find_limiting_challenge(ScoredDesign& design) {
   if (const auto failed = std::ranges::find(cells, CellState::fails, &ScorecardCell::state);
       failed != cells.end())
     limiting = failed;
-  const auto load = [](const ScorecardCell& c) { return std::pair{c.is_applicable, c.demand()}; };
+  const auto load = [](const ScorecardCell& c) {
+    return std::tuple{c.is_applicable, !c.has_headroom(), c.demand()};
+  };
   if (design.holds) limiting = std::ranges::max_element(cells, {}, load);
   design.limiting = static_cast<std::size_t>(limiting - cells.begin());
 }
@@ -133,6 +139,11 @@ std::size_t ProblemNotes::complexity_of(const Selection& point) const {
                                   by_simplicity.begin());
 }
 
+bool ScorecardCell::is_close() const {
+  return is_applicable && has_headroom() &&
+         is_close_to_threshold(demand(), wanted_headroom, top_10_share_of(run->metrics));
+}
+
 bool ScorecardCell::is_overloaded() const {
   if (state != State::fails) return false;
   const DesignCheck failure = run->metrics.challenge()->verdict.failure;
@@ -158,6 +169,18 @@ bool ScorecardCell::lacks_only_hardware() const {
 
 JoinRelief ScoredDesign::relief() const {
   return std::ranges::max(cells, {}, &ScorecardCell::relief).relief;
+}
+
+const ScorecardCell* ScoredDesign::closest_cell() const {
+  const auto closest = std::ranges::max_element(cells, {}, [](const ScorecardCell& c) {
+    return std::pair{c.is_close(), c.demand()};
+  });
+  return closest->is_close() ? &*closest : nullptr;
+}
+
+const SeedCheck* ScoredDesign::seed_check() const {
+  const auto checked = std::ranges::find_if(cells, [](const auto& c) { return c.check.seeds > 0; });
+  return checked == cells.end() ? nullptr : &checked->check;
 }
 
 std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {

@@ -14,6 +14,7 @@
 #include "sim/metrics/headroom.h"
 #include "sim/tools/scorecard/decision/challenge_strength.h"
 #include "sim/tools/stats/point_runs.h"
+#include "sim/tools/values/seed_check.h"
 
 // Every design against every challenge, and the rule that recommends one:
 //
@@ -24,7 +25,8 @@
 //    fewest failures that hardware cannot fix, then the fewest skipped cells, then the lowest
 //    demand.
 //
-// With several seeds, a design must hold under each, and its worst seed counts.
+// With several seeds, a design must hold under each, and its worst seed counts. With one, a design
+// whose SeedCheck is refuted has no headroom.
 
 namespace shardsim {
 
@@ -49,7 +51,11 @@ struct ProblemNotes {
   std::set<std::string> common_challenges{};  ///< the built-in ones with unchanged events
   std::optional<GrowthLimit> growth_limit{};
   bool is_rate_assumed{};  ///< by a built-in problem
+  bool has_stated_seeds{};
+  SeedChecks seed_checks{};
+  std::optional<HotKeyInOutage> hot_key_in_outage{};
 
+  bool confirms_close_answers() const { return !has_stated_seeds && !is_quick; }
   /// The place of a point's design in `by_simplicity`; those without one come last.
   std::size_t complexity_of(const Selection& point) const;
 };
@@ -85,11 +91,16 @@ struct ScorecardCell {
   ChallengeStrength strength{};
   bool is_screened{};  ///< under any seed; see RunRecord
   JoinRelief relief{};
+  SeedCheck check{};
 
   bool holds() const { return state == State::holds; }
   /// That on its most loaded resource.
   double demand() const { return needs.highest().demand; }
-  bool has_headroom() const { return holds() && needs.has_headroom(wanted_headroom); }
+  bool has_headroom() const {
+    return holds() && needs.has_headroom(wanted_headroom) && !check.is_refuted();
+  }
+  /// Whether it has headroom, but might lose it under another seed.
+  bool is_close() const;
   /// Whether it fails, and needs more of a resource than the cluster has.
   bool is_overloaded() const;
   /// True if the cell fails, and exceeds the allowed error rate even with ample capacity.
@@ -113,6 +124,9 @@ struct ScoredDesign {
   bool leaves_new_nodes_idle() const { return relief() == JoinRelief::nothing; }
   double headroom() const { return 1 - cells[limiting].demand(); }
   bool has_headroom() const { return cells[limiting].has_headroom(); }
+  /// The close cell with the highest demand; may be null.
+  const ScorecardCell* closest_cell() const;
+  const SeedCheck* seed_check() const;  ///< null without one
 };
 
 /// The designs and challenges of one workload and cluster size, in the order of the config.

@@ -3,37 +3,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
-#include "sim/metrics/challenge_metrics.h"
-#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/cell_config.h"
+#include "sim/tools/scorecard/runs/cell_trial.h"
+#include "sim/tools/search/find_limit.h"
 
 namespace shardsim {
 
 namespace {
-
-/// The round values from a hundredth of a strength to four times it, in ascending order.
-std::vector<double> round_strengths_near(double value) {
-  std::vector<double> all;
-  const int magnitude = static_cast<int>(std::floor(std::log10(value)));
-  for (int exponent = magnitude - 2; exponent <= magnitude + 1; ++exponent) {
-    for (const double digits : {1.0, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0, 7.0, 8.0, 9.0}) {
-      const double round = digits * std::pow(10, exponent);
-      if (round >= value / 100 && round <= 4.001 * value && std::abs(round / value - 1) > 0.01)
-        all.push_back(round);
-    }
-  }
-  return all;
-}
 
 class BreakingPointSearch {
  public:
@@ -45,56 +31,36 @@ class BreakingPointSearch {
     bool is_lower_bound{};
   };
 
-  /// Utilization is about linear in the strength, which aims each run.
   HighestStrength highest_strength(std::size_t challenge) const {
-    constexpr int kMaxRuns = 4;
-    const ScorecardCell& given = design_.cells[challenge];
-    const double max_demand = 1 - given.wanted_headroom;
-    const double normal = outcome_of(design_.cells[0]).utilization;
-    ChallengeStrength strength = given.strength;
-    std::vector<double> untried = round_strengths_near(strength.value);
-    Outcome last = outcome_of(given);
-    HighestStrength found{.is_lower_bound = true};
-    for (int runs = 0;; ++runs) {
-      if (last.has_headroom) found.value = strength.value;
-      found.is_lower_bound = found.is_lower_bound && (last.has_headroom || last.is_invalid);
-      std::erase_if(untried, [&](double v) {
-        return last.has_headroom ? v <= strength.value : v >= strength.value;
-      });
-      if (last.is_invalid) --runs;
-      if (untried.empty() || runs >= kMaxRuns) return found;
-      double aim =
-          strength.value * (max_demand - normal) / std::max(last.utilization - normal, 1e-3);
-      const bool is_proportional = last.has_headroom || (last.utilization > max_demand &&
-                                                         last.utilization < kUnstableUtilization);
-      if (!is_proportional)
-        aim = found.value > 0 ? untried[untried.size() / 2] : strength.value / 3;
-      if (!found.is_lower_bound && aim > untried.back() && last.has_headroom)
-        aim = untried[untried.size() / 2];
-      strength.value = *(std::max(std::ranges::upper_bound(untried, aim), untried.begin() + 1) - 1);
-      last = run(challenge, {strength.assignment()});
-    }
+    const ChallengeStrength& given = design_.cells[challenge].strength;
+    TrialStore trials = trials_with([&given](double value) {
+      ChallengeStrength strength = given;
+      strength.value = value;
+      return std::vector{strength.assignment()};
+    });
+    // Normal load stands for a strength near 0, which aims the first run.
+    constexpr double kNegligible = 1e-6;
+    trials.add(challenge, 0, stored_trial(0, kNegligible * given.value));
+    trials.add(challenge, 0, stored_trial(challenge, given.value));
+    const Bracket found = find_limit(strength_axis(given.value), goal_, {challenge}, trials);
+    return {found.passed ? found.passed->load : 0, found.stop == SearchStop::hardest_passes};
   }
 
   /// 0 unless up to eight times the cores give headroom in all these challenges.
-  std::uint32_t fewest_cores(std::vector<std::size_t> challenges) const {
+  std::uint32_t fewest_cores(const std::vector<std::size_t>& challenges) const {
     if (!config_.first->cluster.classes.empty() ||
         selected_value(design_.values, "/cluster/node/servers") != nullptr ||
         !std::ranges::all_of(challenges,
-                             [&](std::size_t c) { return outcome_of(design_.cells[c]).is_of_cpu; }))
+                             [&](std::size_t c) { return is_of_cpu(design_.cells[c].needs); }))
       return 0;
-    for (const std::uint32_t factor : {2U, 4U, 8U}) {
-      const std::uint32_t cores = factor * config_.first->cluster.node.servers;
-      Outcome last;
-      const auto failed = std::ranges::find_if(challenges, [&](std::size_t c) {
-        last = run(c, assignments_for_cores(cores));
-        return !last.has_headroom;
-      });
-      if (failed == challenges.end()) return cores;
-      if (!last.is_of_cpu) break;
-      std::iter_swap(challenges.begin(), failed);
-    }
-    return 0;
+    const double now = config_.first->cluster.node.servers;
+    TrialStore trials = trials_with([this](double cores) { return assignments_for_cores(cores); });
+    for (const std::size_t c : challenges) trials.add(c, 0, stored_trial(c, now));
+    SearchGoal goal = goal_;
+    goal.ends_search = [](const LoadOutcome& failed) { return !is_of_cpu(failed.needs); };
+    const Bracket found =
+        find_limit({{2 * now, 4 * now, 8 * now}, true, 2 * now}, goal, challenges, trials);
+    return found.passed ? static_cast<std::uint32_t>(found.passed->load) : 0;
   }
 
   /// Runs every challenge, those of `first` first, since batches can also harm: a write waits for
@@ -104,33 +70,34 @@ class BreakingPointSearch {
     for (std::size_t c = 0; c < design_.cells.size(); ++c) {
       if (design_.cells[c].is_applicable && std::ranges::count(first, c) == 0) first.push_back(c);
     }
-    for (const std::size_t c : first) {
-      const Outcome outcome = run(c, {fmt::format("{}={}", batch.pointer, batch.records)});
-      if (outcome.is_invalid) return;
-      if (outcome.has_headroom) continue;
+    TrialStore trials = trials_with([&batch](double records) {
+      return std::vector{fmt::format("{}={}", batch.pointer, records)};
+    });
+    const double records = batch.records;
+    const Bracket found = find_limit({{records}, true, records}, goal_, first, trials);
+    if (found.passed) {
+      point.write_batch = batch.records;
+    } else if (found.failed && !found.failed->invalid) {
       point.failed_write_batch = batch.records;
-      point.failed_with_batches = card_.challenges[c];
-      return;
+      point.failed_with_batches = card_.challenges[found.failed_test];
     }
-    point.write_batch = batch.records;
   }
 
  private:
-  struct Outcome {
-    bool has_headroom{};
-    double utilization{};  ///< by requests, not by stored data
-    bool is_of_cpu{};
-    bool is_invalid{};
-  };
+  using Assignments = std::function<std::vector<std::string>(double value)>;
 
-  static Outcome outcome_of(const ScorecardCell& cell) {
-    // Further runs measure no excess demand, so all aim by what is served.
-    const ResourceNeed load = cell.needs.highest_load();
-    return {cell.has_headroom(), std::min(load.demand, 1.0), load.resource == ResourceKind::cpu};
+  static bool is_of_cpu(const ResourceNeeds& needs) {
+    return needs.highest_load().resource == ResourceKind::cpu;
+  }
+
+  /// With stated seeds, that of the worst.
+  LoadOutcome stored_trial(std::size_t challenge, double value) const {
+    return trial_of_cell(
+        std::make_shared<const MetricValues>(design_.cells[challenge].run->metrics), value);
   }
 
   /// A `node_rate` is that of the config's cores, which keep their speed.
-  std::vector<std::string> assignments_for_cores(std::uint32_t cores) const {
+  std::vector<std::string> assignments_for_cores(double cores) const {
     std::vector<std::string> all{fmt::format("cores={}", cores)};
     if (const JsonValue* rate = config_.resolution
                                     ? value_at(config_.resolution->first.config, kNodeRateSetting)
@@ -140,27 +107,25 @@ class BreakingPointSearch {
     return all;
   }
 
-  /// That of the first seed without headroom, or else of the last.
-  Outcome run(std::size_t challenge, const std::vector<std::string>& assignments) const {
-    Outcome outcome{.has_headroom = true};
-    for (std::uint32_t seed = 0; seed < config_.replications && outcome.has_headroom; ++seed) {
+  /// Its tests are the scorecard's challenges.
+  TrialStore trials_with(const Assignments& assignments) const {
+    return TrialStore{[this, assignments](const TrialRequest& request) -> LoadOutcome {
       try {
-        const RunRecord record =
-            simulate(config_of_cell(config_, {design_.values, card_.challenges[challenge], seed},
-                                    assignments)
-                         .scenario(0),
-                     {});
-        outcome = outcome_of(judge_challenge_run(record, config_.notes.headroom));
-      } catch (const UsageError&) {  // such as a share above 100%
-        return {.is_invalid = true};
+        const CellOfConfig cell{design_.values, card_.challenges[request.test], request.seed};
+        return run_cell_as_trial(
+            config_of_cell(config_, cell, assignments(request.value)).scenario(0), request.value);
+      } catch (const UsageError& e) {  // such as a share above 100%
+        return {.load = request.value, .failure = e.what(), .invalid = true};
       }
-    }
-    return outcome;
+    }};
   }
 
   const ConfigFile& config_;
   const Scorecard& card_;
   const ScoredDesign& design_;
+  const SearchGoal goal_{.headroom = config_.notes.headroom,
+                         .seeds = config_.replications,
+                         .confirms = config_.notes.confirms_close_answers()};
 };
 
 /// The challenges in which a design lacks headroom, or else those with its first strength of the

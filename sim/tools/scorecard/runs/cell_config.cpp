@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <utility>
 
 #include "sim/config/quantities.h"
@@ -19,6 +20,22 @@
 
 namespace shardsim {
 
+namespace {
+
+std::vector<std::string> options_selecting(const ConfigFile& config, const Selection& design,
+                                           std::vector<std::string> challenges) {
+  std::vector<std::string> set;
+  for (std::string& name : challenges) name = compact_json_text(JsonValue::of_string(name));
+  if (!config.challenges.empty())
+    set.push_back(fmt::format("/select/challenges=[{}]", fmt::join(challenges, ",")));
+  // Another design may be invalid at this size.
+  if (const std::string* name = selected_value(design, kPointName))
+    set.push_back(fmt::format("/select/designs=[{}]", *name));
+  return set;
+}
+
+}  // namespace
+
 ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
                                 SweepValues trial) {
   ConfigOverrides overrides{
@@ -32,13 +49,8 @@ ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std:
 
 ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
                           std::vector<std::string> set, const SweepValues& trial) {
-  if (!config.challenges.empty()) {
-    set.push_back(fmt::format("/select/challenges=[{}]",
-                              compact_json_text(JsonValue::of_string(cell.challenge))));
-  }
-  // Another design may be invalid at this size.
-  if (const std::string* name = selected_value(cell.design, kPointName))
-    set.push_back(fmt::format("/select/designs=[{}]", *name));
+  std::ranges::move(options_selecting(config, cell.design, {cell.challenge}),
+                    std::back_inserter(set));
   ConfigFile changed = config_with_settings(config, set, trial);
   const auto identity = [&](Selection values) {
     std::erase_if(values,
@@ -54,6 +66,27 @@ ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
   }
   throw RunError(fmt::format("{}: the search overrides what distinguishes \"{}\"", config.file,
                              design_name(cell.design)));
+}
+
+bool is_challenge_impossible(const ConfigFile& config, const CellOfConfig& cell,
+                             const std::string& other, const SweepValues& trial) {
+  try {
+    return !config_with_settings(
+                config, options_selecting(config, cell.design, {other, cell.challenge}), trial)
+                .notes.impossible_challenges.empty();
+  } catch (const UsageError&) {
+    return false;
+  }
+}
+
+const Point& point_of(const ConfigFile& config, const ScorecardCell& cell) {
+  return *std::ranges::find(config.points, cell.run->point, &Point::values);
+}
+
+Scenario scenario_of_point(const ConfigFile& config, const Point& point) {
+  ConfigFile alone = config;
+  alone.points = {point};
+  return alone.scenario(0);
 }
 
 JsonValue ScalableRate::value_at(double mean_per_s) const {
@@ -101,8 +134,10 @@ void require_at_most_one_challenge(const ConfigFile& config, const std::string& 
                   config.file, command, fmt::join(config.challenges, "\", \"")));
 }
 
-std::string omitted_challenges_line(const ConfigFile& config) {
+std::string omitted_challenges_line(const ConfigFile& config, bool keeps_size) {
   std::vector<std::string> sentences = config.notes.lines;
+  // ProblemFit puts their lines last.
+  if (!keeps_size) sentences.resize(sentences.size() - config.notes.impossible_challenges.size());
   if (!config.omitted_challenges.empty()) {
     sentences.push_back(
         fmt::format("Tested only in \"{}\"; a design may still fail the {}",

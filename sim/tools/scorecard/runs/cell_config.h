@@ -25,6 +25,17 @@ struct CellOfConfig {
 ConfigFile config_of_cell(const ConfigFile& config, const CellOfConfig& cell,
                           std::vector<std::string> set, const SweepValues& trial = {});
 
+/// Whether a scorecard with these settings leaves out the cell's challenge, since its cluster
+/// cannot face it. It can face the `other` one.
+bool is_challenge_impossible(const ConfigFile& config, const CellOfConfig& cell,
+                             const std::string& other, const SweepValues& trial);
+
+/// The first seed's point of a cell that has a result.
+const Point& point_of(const ConfigFile& config, const ScorecardCell& cell);
+
+/// For a changed copy of one of the config's points. Throws UsageError if it is invalid.
+Scenario scenario_of_point(const ConfigFile& config, const Point& point);
+
 /// A point's request rate, which searches scale: a cycle or steps as they are written, while a
 /// constant rate replaces a file.
 struct ScalableRate {
@@ -49,6 +60,7 @@ std::size_t runs_per_design(const ConfigFile& config);
 void require_at_most_one_challenge(const ConfigFile& config, const std::string& command);
 
 /// The caveats for a search's summary: ConfigFile::notes and untested challenges. May be empty.
-std::string omitted_challenges_line(const ConfigFile& config);
+/// The impossible challenges of the configured cluster matter only to a search that `keeps_size`.
+std::string omitted_challenges_line(const ConfigFile& config, bool keeps_size = true);
 
 }  // namespace shardsim

@@ -113,6 +113,11 @@ class ScorecardRuns {
     return all;
   }
 
+  bool needs_confirmation(const Runs& own) const {
+    return config_.notes.confirms_close_answers() &&
+           std::ranges::any_of(own, [this](std::size_t run) { return cell_of(run).is_close(); });
+  }
+
   Selection design_of(std::size_t run) const {
     return without_challenge(config_.points[run].values);
   }
@@ -237,7 +242,10 @@ std::vector<RunRecord> execute_challenge_runs(
         for (const ScorecardRuns::Runs& own : designs) skipped.insert(cells.design_of(own[0]));
       } else {
         so_far('"' + design_name(cells.design_of(recommended->front())) +
-               "\" is the simplest design with headroom; the other cells follow");
+               "\" is the simplest design with headroom" +
+               (cells.needs_confirmation(*recommended)
+                    ? " under this seed; the other cells and further seeds follow"
+                    : "; the other cells follow"));
       }
     }
   }

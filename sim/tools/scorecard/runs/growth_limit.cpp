@@ -189,17 +189,14 @@ std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ran
   if (!is_whole_scorecard(config, ranking) || !ranking.scorecards[0].recommends()) return {};
   const Scorecard& card = ranking.scorecards[0];
   const ScoredDesign& design = card.designs[card.chosen];
-  const auto point_of = [&](std::size_t challenge) {
-    return std::ranges::find(config.points, design.cells[challenge].run->point, &Point::values);
-  };
-  const auto normal = static_cast<std::size_t>(point_of(0) - config.points.begin());
+  const Point& first = point_of(config, design.cells[0]);
+  const auto normal = static_cast<std::size_t>(&first - config.points.data());
   const ClusterConfig cluster = config.scenario(normal).cluster;
-  if (cluster.nodes > kMaxNodesForGrowth || cluster.autoscaling.on || point_of(0)->closed_loop)
-    return {};
+  if (cluster.nodes > kMaxNodesForGrowth || cluster.autoscaling.on || first.closed_loop) return {};
 
   std::vector<std::size_t> challenges;
   for (std::size_t c = 0; c < card.challenges.size(); ++c) {
-    if (!point_of(c)->has_events) challenges.push_back(c);
+    if (!point_of(config, design.cells[c]).has_events) challenges.push_back(c);
   }
   return GrowthSearch{config, card, normal, jobs}.lowest_limit_in(challenges);
 }

@@ -60,7 +60,9 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
       {"complexity", design.complexity},
       {"growth_limit",
        json_of_number(growth && growth->design == design.values ? growth->load_factor : kUnknown)},
-      {"measurements", OrderedJson::array()}};
+      {"measurements", OrderedJson::array()},
+      {"seed_check",
+       design.seed_check() == nullptr ? OrderedJson() : seed_check_json(*design.seed_check())}};
 }
 
 nlohmann::ordered_json strength_json(const ChallengeStrength& strength) {
@@ -78,7 +80,13 @@ nlohmann::ordered_json scorecard_limits_json(const ProblemNotes& notes, const Sc
   OrderedJson all{{"wanted_headroom", notes.headroom},
                   {"quick", notes.is_quick},
                   {"strengths", OrderedJson::object()},
-                  {"breaking_point", nullptr}};
+                  {"breaking_point", nullptr},
+                  {"hot_key_in_outage", nullptr}};
+  if (const std::optional<HotKeyInOutage>& both = notes.hot_key_in_outage) {
+    all["hot_key_in_outage"] = {{"challenges", OrderedJson::array({both->hot_key, both->outage})},
+                                {"holds", both->failure.empty()},
+                                {"reason", both->failure}};
+  }
   for (std::size_t c = 0; c < card.challenges.size(); ++c) {
     const ChallengeStrength& strength = card.designs[card.chosen].cells[c].strength;
     if (!strength.text.empty()) all["strengths"][card.challenges[c]] = strength_json(strength);
@@ -100,6 +108,15 @@ nlohmann::ordered_json scorecard_limits_json(const ProblemNotes& notes, const Sc
 }
 
 }  // namespace
+
+nlohmann::ordered_json seed_check_json(const SeedCheck& check) {
+  return {{"challenge", check.challenge},
+          {"seeds", check.seeds},
+          {"seeds_with_headroom", check.passes},
+          {"confirmed", !check.is_refuted()},
+          {"min_demand", json_of_number(check.min_demand)},
+          {"max_demand", json_of_number(check.max_demand)}};
+}
 
 nlohmann::ordered_json scorecards_json(const Ranking& ranking) {
   using OrderedJson = nlohmann::ordered_json;

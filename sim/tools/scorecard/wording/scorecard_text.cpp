@@ -90,24 +90,6 @@ std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
   return caution;
 }
 
-/// A caution if one seed has barely given the wanted headroom, since the placement varies with it.
-std::string close_headroom_caution(const Ranking& ranking, const Scorecard& card,
-                                   const std::vector<std::string>& names) {
-  constexpr double kMargin = 0.05;
-  const double wanted = ranking.criteria.notes.headroom;
-  const ScoredDesign& design = card.designs[card.chosen];
-  const std::optional<std::size_t> point = design.cells[design.limiting].point;
-  if (design.headroom() < wanted || design.headroom() >= wanted + kMargin || !point ||
-      ranking.points[*point].runs.size() > 1)
-    return {};
-  const auto safer = std::ranges::find_if(card.order, [&](std::size_t d) {
-    return card.designs[d].holds && card.designs[d].headroom() >= wanted + kMargin;
-  });
-  return "Caution: this is close, and another seed or timing may leave too little headroom; "
-         "confirm it with --seeds 3" +
-         (safer == card.order.end() ? "" : ", or choose " + names[*safer]);
-}
-
 /// Names the designs that might be closer than the closest, had all of their cells run.
 std::string unranked_rivals_line(const Scorecard& card, const std::vector<std::string>& names) {
   const auto known_demand = [&](std::size_t d) {
@@ -269,7 +251,9 @@ std::string ScorecardText::describe_headroom(std::size_t design) const {
   const ScoredDesign& d = card_.designs[design];
   const ScorecardCell& cell = d.cells[d.limiting];
   const bool is_tight = !d.has_headroom() && whole_percent_used(cell) < 100;
-  return fmt::format("{}{} ({}{})", is_tight ? "only " : "", headroom_text(cell),
+  return fmt::format("{} ({}{})",
+                     cell.check.is_refuted() ? headroom_text(cell) + " only under some seeds"
+                                             : (is_tight ? "only " : "") + headroom_text(cell),
                      peak_resource_text(cell.needs),
                      d.cells.size() > 1 ? " in " + challenge_list({d.limiting}) : "");
 }
@@ -323,8 +307,10 @@ std::string ScorecardText::other_designs_line() const {
     const bool is_dominated = !design.has_headroom() && !is_simpler_than_chosen(d) &&
                               card_.result == Scorecard::Result::recommended;
     if (d == card_.chosen || is_dominated) continue;
-    others.push_back(fmt::format("{}{} ({})", design.is_baseline ? "the baseline " : "", quoted_[d],
-                                 headroom_text(design.cells[design.limiting])));
+    const ScorecardCell& cell = design.cells[design.limiting];
+    others.push_back(fmt::format("{}{} ({}{})", design.is_baseline ? "the baseline " : "",
+                                 quoted_[d], headroom_text(cell),
+                                 cell.check.is_refuted() ? " under this seed" : ""));
   }
   if (others.empty()) return {};
   return fmt::format("Also {}: {}", others.size() == 1 ? "holds" : "hold", join_with_and(others));
@@ -349,6 +335,9 @@ std::string ScorecardText::reason_line() const {
   if (!is_simpler_than_chosen(rival)) rival = *best;
   const ScoredDesign& design = card_.designs[rival];
   const std::string subject = "Reason: " + quoted_[rival] + " ";
+  if (design.cells[design.limiting].check.is_refuted())
+    return subject + "lacks headroom in " + challenge_list({design.limiting}) +
+           " under other seeds";
   if (design.cells[design.limiting].holds()) return subject + "has " + describe_headroom(rival);
   ScorecardCell cell = design.cells[design.limiting];
   if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);
@@ -422,6 +411,8 @@ std::vector<std::string> ScorecardText::verdict() const {
              adapting_line(),
              other_designs_line(),
              reason_line(),
+             seed_checks_line(card_, quoted_),
+             hot_key_in_outage_line(r_.criteria.notes, quoted_[card_.chosen]),
              join_relief_line(card_.designs[card_.chosen].relief()),
              close_rivals_line(r_, card_, quoted_),
              growth_line(r_.criteria.notes, card_)};
@@ -430,7 +421,7 @@ std::vector<std::string> ScorecardText::verdict() const {
       lines.emplace_back(
           "Caution: at 100%, an overload of a few percent may grow too slowly to show; a longer "
           "challenge.window narrows that margin");
-    lines.push_back(close_headroom_caution(r_, card_, quoted_));
+    lines.push_back(unconfirmed_headroom_caution(r_, card_, quoted_));
     lines.push_back(close_bound_caution(r_, card_));
   } else if (card_.designs.size() == 1) {
     lines = {capitalized(chosen) + " " + describe_failure(card_.chosen)};
@@ -462,6 +453,11 @@ std::vector<std::string> ScorecardText::price_lines() const {
   for (const std::size_t d : designs_that_hold())
     lines.push_back(fmt::format("Price of {}: {}", quoted_[d], price(d).text));
   return lines;
+}
+
+std::string cause_of_failure(ScorecardCell cell) {
+  cell.reason = cell.reason.substr(0, cell.reason.find(", and "));
+  return with_cause_as_reason(std::move(cell)).reason;
 }
 
 std::string_view cell_state_name(ScorecardCell::State state) {

@@ -54,6 +54,9 @@ class ScorecardText {
   std::vector<std::string> quoted_;
 };
 
+/// One cause of a failed cell.
+std::string cause_of_failure(ScorecardCell cell);
+
 /// The name of a cell's state in JSON and CSV.
 std::string_view cell_state_name(ScorecardCell::State state);
 
@@ -65,6 +68,8 @@ RankingLines scorecard_lines(const Ranking& ranking);
 
 /// Whether a single run holds in its challenge; empty if it has none.
 std::string challenge_run_line(const RunRecord& run);
+
+nlohmann::ordered_json seed_check_json(const SeedCheck& check);
 
 /// The member `scorecards` of summary.json; see docs/challenges.md.
 nlohmann::ordered_json scorecards_json(const Ranking& ranking);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 
@@ -51,7 +52,8 @@ std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card
   }
   std::vector<std::string> ways;
   if (!clauses.empty())
-    ways.push_back(fmt::format("if {} ({})", join_with_and(clauses), fmt::join(options, " ")));
+    ways.push_back(fmt::format("if {}{} ({})", join_with_and(clauses),
+                               clauses.size() > 1 ? ", each alone" : "", fmt::join(options, " ")));
   if (point.cores > 0) ways.push_back(fmt::format("with {} cores per node", point.cores));
   if (point.write_batch > 0)
     ways.push_back(fmt::format("with batched writes (--set write_batch={})", point.write_batch));
@@ -96,19 +98,63 @@ std::string join_relief_line(JoinRelief relief) {
 
 std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
                               std::span<const std::string> names) {
-  constexpr double kClose = 0.05;
   std::vector<std::string> close;
   for (std::size_t d = 0; d < card.designs.size(); ++d) {
     const ScoredDesign& design = card.designs[d];
     if (design.holds && !design.has_headroom() &&
         design.complexity < card.designs[card.chosen].complexity &&
-        design.headroom() > ranking.criteria.notes.headroom - kClose &&
-        ranking.points[0].runs.size() == 1)
+        design.headroom() > ranking.criteria.notes.headroom - kCloseMargin &&
+        design.seed_check() == nullptr && ranking.points[0].runs.size() == 1)
       close.push_back(names[d]);
   }
   if (close.empty()) return {};
   return fmt::format("Close: {} may have enough headroom with another placement (--seed 2)",
                      join_with_and(close));
+}
+
+std::string seed_check_text(const SeedCheck& check) {
+  return fmt::format(
+      "headroom in \"{}\" under {}{} of {} seeds, with a demand of {}% to {}%{}", check.challenge,
+      check.is_refuted() ? "only " : "", check.passes, check.seeds,
+      whole_percent_of(check.min_demand), whole_percent_of(check.max_demand),
+      check.top_10_share >= kFewKeysShare
+          ? fmt::format("; ten keys have {:.0f}% of the requests, so their placement matters",
+                        100 * check.top_10_share)
+          : "");
+}
+
+std::string seed_checks_line(const Scorecard& card, std::span<const std::string> names) {
+  std::vector<std::string> sentences;
+  for (std::size_t d = 0; d < card.designs.size(); ++d) {
+    const SeedCheck* check = card.designs[d].seed_check();
+    if (check != nullptr && (check->passes < check->seeds || check->is_wide()))
+      sentences.push_back(names[d] + " has " + seed_check_text(*check));
+  }
+  return sentences.empty() ? "" : fmt::format("Seeds: {}", fmt::join(sentences, ". "));
+}
+
+std::string unconfirmed_headroom_caution(const Ranking& ranking, const Scorecard& card,
+                                         std::span<const std::string> names) {
+  const ScoredDesign& design = card.designs[card.chosen];
+  const ScorecardCell* close = design.closest_cell();
+  if (!design.has_headroom() || design.seed_check() != nullptr || close == nullptr ||
+      !close->point || ranking.points[*close->point].runs.size() > 1)
+    return {};
+  const auto safer = std::ranges::find_if(card.order, [&](std::size_t d) {
+    return card.designs[d].has_headroom() && card.designs[d].closest_cell() == nullptr;
+  });
+  return fmt::format(
+      "Caution: this is close, and another seed or timing may leave too little headroom; confirm "
+      "it {}{}",
+      ranking.criteria.notes.is_quick ? "without --quick" : "with --seeds 3",
+      safer == card.order.end() ? "" : ", or choose " + names[*safer]);
+}
+
+std::string hot_key_in_outage_line(const ProblemNotes& notes, const std::string& name) {
+  const std::optional<HotKeyInOutage>& both = notes.hot_key_in_outage;
+  if (!both || both->failure.empty()) return {};
+  return fmt::format(R"(Combined: {} fails in "{}" during "{}", where {})", name, both->hot_key,
+                     both->outage, both->failure);
 }
 
 std::string cache_count_line(const Scorecard& card) {

@@ -26,4 +26,14 @@ std::string close_rivals_line(const Ranking& ranking, const Scorecard& card,
 /// Names the count of cache machines if the chosen design lacks headroom in them.
 std::string cache_count_line(const Scorecard& card);
 
+/// "headroom in "join" under 4 of 5 seeds, with a demand of 71% to 83%"
+std::string seed_check_text(const SeedCheck& check);
+/// The checks in which a seed has failed, or whose range is wide.
+std::string seed_checks_line(const Scorecard& card, std::span<const std::string> names);
+/// For a close recommendation that rests on one seed.
+std::string unconfirmed_headroom_caution(const Ranking& ranking, const Scorecard& card,
+                                         std::span<const std::string> names);
+/// Empty unless the recommended design, whose `name` is quoted, has failed that run.
+std::string hot_key_in_outage_line(const ProblemNotes& notes, const std::string& name);
+
 }  // namespace shardsim

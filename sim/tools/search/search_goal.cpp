@@ -1,0 +1,51 @@
+#include "sim/tools/search/search_goal.h"
+
+#include <algorithm>
+
+namespace shardsim {
+
+namespace {
+
+double demand_counted_by(const SearchGoal& goal, const LoadOutcome& trial) {
+  if (goal.only.empty()) return trial.demand();
+  double highest = 0;
+  for (const ResourceKind kind : goal.only) highest = std::max(highest, trial.needs.demand[kind]);
+  return highest;
+}
+
+}  // namespace
+
+bool SearchGoal::is_met_by(const LoadOutcome& trial) const {
+  if (only.empty() ? !trial.passes() : trial.invalid) return false;
+  return !headroom || demand_counted_by(*this, trial) <= 1 - *headroom;
+}
+
+double SearchGoal::usage_of(const LoadOutcome& trial) const {
+  const double usage = demand_counted_by(*this, trial) / (1 - headroom.value_or(0));
+  return only.empty() ? std::max(usage, trial.space_usage) : usage;
+}
+
+bool SearchGoal::needs_confirmation(const LoadOutcome& passed) const {
+  return confirms && seeds == 1 && headroom &&
+         is_close_to_threshold(passed.demand(), *headroom, passed.top_10_share);
+}
+
+CheckedTrial check_under_further_seeds(const SearchGoal& goal, TrialStore& trials, std::size_t test,
+                                       double value) {
+  const LoadOutcome& own = trials.at({test, value});
+  SeedCheck check{own.challenge, 0, 0, own.demand(), own.demand(), own.top_10_share};
+  std::vector<const LoadOutcome*> met;
+  std::vector<const LoadOutcome*> missed;
+  while (check.passes < kConfirmingSeeds - 1 && !check.is_refuted()) {
+    const LoadOutcome& trial = trials.at({test, value, check.seeds++});
+    (goal.is_met_by(trial) ? met : missed).push_back(&trial);
+    check.passes = static_cast<std::uint32_t>(met.size());
+    check.min_demand = std::min(check.min_demand, trial.demand());
+    check.max_demand = std::max(check.max_demand, trial.demand());
+  }
+  const auto usage = [&](const LoadOutcome* trial) { return goal.usage_of(*trial); };
+  return {check, check.is_refuted() ? *std::ranges::min(missed, {}, usage)
+                                    : *std::ranges::max(met, {}, usage)};
+}
+
+}  // namespace shardsim

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "sim/tools/search/trial_store.h"
+#include "sim/tools/values/seed_check.h"
+
+namespace shardsim {
+
+/// What a value must achieve in every test.
+struct SearchGoal {
+  std::optional<double> headroom{};  ///< without it, a trial only has to pass
+  /// If there are any, only their headroom counts, even if the trial fails.
+  std::vector<ResourceKind> only{};
+  std::uint32_t seeds{1};  ///< it must do so under each
+  /// With one seed and a headroom, a close answer gets a SeedCheck in its deciding test.
+  bool confirms{};
+  bool accepts_short_runs{};
+  /// A test that has passed at a harder value need not run at the answer, unless it moves data.
+  bool trusts_harder_values{};
+  /// Whether a failure needs another remedy than this axis; may be empty.
+  std::function<bool(const LoadOutcome&)> ends_search{};
+
+  bool is_met_by(const LoadOutcome& trial) const;
+  /// The trial's demand or stored data, relative to what the goal allows.
+  double usage_of(const LoadOutcome& trial) const;
+  bool needs_confirmation(const LoadOutcome& passed) const;
+};
+
+struct CheckedTrial {
+  SeedCheck check{};
+  /// The worst trial that meets the goal or, if the check is refuted, the best that does not.
+  LoadOutcome outcome{};
+};
+
+/// Repeats a trial that meets the goal under further seeds.
+CheckedTrial check_under_further_seeds(const SearchGoal& goal, TrialStore& trials, std::size_t test,
+                                       double value);
+
+}  // namespace shardsim
