@@ -212,14 +212,16 @@ if(TARGET shardsim_cli)
   # split customer beyond memory.
   add_test(NAME random.AnswersObeyTheLaws COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/laws.py $<TARGET_FILE:shardsim_cli>
                                                   --seeds 0 7 9 14 22 23 28 93 1768 2037)
-  set_tests_properties(random.AnswersObeyTheLaws PROPERTIES LABELS "property;medium" TIMEOUT 600)
+  add_test(NAME random.SizesObeyTheLaws COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/size_laws.py $<TARGET_FILE:shardsim_cli>
+                                                --seeds 0 4 8 15 16 17)
+  set_tests_properties(random.AnswersObeyTheLaws random.SizesObeyTheLaws PROPERTIES LABELS "property;medium" TIMEOUT 600)
   foreach(system kv_store time_series feed video analytics orders)
     add_test(NAME released.FilesOnEachProduct.${system} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released/problem_files.py
                                                                 $<TARGET_FILE:shardsim_cli> ${system})
     set_tests_properties(released.FilesOnEachProduct.${system} PROPERTIES LABELS "property;medium" TIMEOUT 900)
   endforeach()
   foreach(topic checks stored_data real_costs strengths sizing shortcuts first_attempts result_files typed_values
-                time_scales demand harm steady_state ingestion fitted_costs machines moves presets)
+                time_scales demand harm steady_state ingestion fitted_costs machines moves presets limits)
     add_test(NAME problems.${topic} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/problems/${topic}.py $<TARGET_FILE:shardsim_cli>)
     set_tests_properties(problems.${topic} PROPERTIES LABELS "property;medium" TIMEOUT 900)
   endforeach()
