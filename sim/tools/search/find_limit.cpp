@@ -193,6 +193,24 @@ class LimitFinder {
             failed.top_1_share < kMaxShareOfOneKey * failed.top_10_share);
   }
 
+  /// The trials in between count too, since the far harder one may have been lucky: three nodes
+  /// with three replicas are perfectly balanced.
+  bool has_stopped_improving(const LoadOutcome& failed) const {
+    const double ratio =
+        may_improve_in_steps(failed) ? kDecisiveRatio * kDecisiveRatio : kDecisiveRatio;
+    const auto& seen = failed_->seen;
+    const auto has_missed_goal = [this](const LoadOutcome& trial) {
+      return !trial.invalid && !goal_.is_met_by(trial);
+    };
+    const auto far_harder = seen.lower_bound(ratio * pressure_at(end_));
+    if (failed.invalid || far_harder == seen.end() || !has_missed_goal(far_harder->second))
+      return false;
+    return std::none_of(
+        seen.upper_bound(pressure_at(end_)), std::next(far_harder), [&](const auto& entry) {
+          return has_missed_goal(entry.second) && remaining_excess(entry.second, failed) <= 0.5;
+        });
+  }
+
   std::optional<SearchStop> reason_to_give_up() const {
     if (!bracket_.failed) return {};
     const LoadOutcome& failed = *bracket_.failed;
@@ -201,12 +219,7 @@ class LimitFinder {
     if (failed.is_hopeless) return SearchStop::hopeless;
     if (end_ == 0) return SearchStop::easiest_fails;
     if (axis_.last_resort > 0 && pressure_at(end_) > pressure_of(axis_.last_resort)) return {};
-    const double ratio =
-        may_improve_in_steps(failed) ? kDecisiveRatio * kDecisiveRatio : kDecisiveRatio;
-    const auto harder = failed_->seen.lower_bound(ratio * pressure_at(end_));
-    if (harder != failed_->seen.end() && !harder->second.invalid && !failed.invalid &&
-        !goal_.is_met_by(harder->second) && remaining_excess(harder->second, failed) > 0.5)
-      return SearchStop::not_improving;
+    if (has_stopped_improving(failed)) return SearchStop::not_improving;
     return {};
   }
 

@@ -111,6 +111,14 @@ TEST_F(FindLimit, SaysWhyItStopped) {
             SearchStop::hopeless);
 }
 
+TEST_F(FindLimit, GoesOnIfOnlyTheSmallestClusterWasNearlyAsGood) {
+  // The first three nodes are faster than those that follow.
+  const Formula mixed = [](double nodes, std::uint32_t) {
+    return nodes == 3 ? 0.85 : nodes == 6 ? 1.3 : nodes < 18 ? 0.95 : 0.6;
+  };
+  EXPECT_EQ(answer_of(found(nodes_, {.headroom = 0.2}, {mixed})), 18);
+}
+
 TEST_F(FindLimit, RunsEveryTestAtTheAnswer) {
   // The second test has a bad placement on exactly the size that the first one needs.
   const Formula unlucky = [](double nodes, std::uint32_t) { return nodes == 12 ? 2 : 0.1; };
