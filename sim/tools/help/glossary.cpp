@@ -176,6 +176,7 @@ std::span<const GlossaryEntry> glossary() {
       {{"highest rate", "limited by"},
        "The highest rate at which a design holds in every challenge, and the challenge that fails "
        "beyond it."},
+      {{"with headroom"}, "The highest rate at which a design also keeps the wanted headroom."},
       {{"crossover", "turns at"}, "The value from which another design is the best."},
       {{"before", "after"}, "The means of the baseline and of the other result."},
       {{"change", "can't tell"},
