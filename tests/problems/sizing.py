@@ -73,7 +73,8 @@ class Sizing(CommandTest):
     def check_size(self, system, design, rates, settings, limit, full_nodes):
         """Compares the answer with a demand of `full_nodes` at 100%, and returns `hotspot` of a run at that size."""
         config = {"extends": system, "workload": {"rates": rates, "keys": {"distribution": "uniform"}}}
-        sized = self.designs(config, "--design", design, "--challenge=normal", **settings)[0]["sized"]
+        # The runs below have one seed, so no further seed may decide the size.
+        sized = self.designs(config, "--design", design, "--challenge=normal", replications=1, **settings)[0]["sized"]
         at_size, smaller = (self.cell(config, design, nodes=sized["nodes"] - fewer, **settings) for fewer in (0, 3))
         self.assertEqual(sized["limit"], limit)
         self.assertIn(sized["nodes"], range(nodes_for(full_nodes), nodes_for(MAX_IMBALANCE * full_nodes) + 1, 3))
