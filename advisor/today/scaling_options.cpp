@@ -17,6 +17,7 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/search/find_limit.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/sweep/sweep_document.h"
 
@@ -222,36 +223,31 @@ class ScalingMeter {
     return options_.sharded.front().max_throughput > needed ? shards_ : 0;
   }
 
-  /// Assumes that throughput grows with the shards, and tries sizes in proportion to the shortfall.
+  /// The fewest shards whose demand allows the throughput that beats today's; 0 if there are none.
   std::uint32_t estimate_shards_to_beat_today(const JsonValue& config) const {
-    constexpr int kMaxSizesTried = 6;
+    constexpr double kTolerance = 0.1;
     const double needed = kMarginToBeat * options_.today.max_throughput;
-    double shards = shards_;
-    double rate = options_.sharded.front().max_throughput;
-    if (!(needed > 0 && rate > 0)) return 0;
+    const double measured = options_.sharded.front().max_throughput;
+    if (!(needed > 0 && measured > 0)) return 0;
+    TrialStore trials{[&](const TrialRequest& request) {
+      double rate = measured;
+      if (request.value != shards_) {
+        const LoadProbe probe = probe_with_shards(config, request.value);
+        rate = probe.bound(probe.rough_demand());
+      }
+      LoadOutcome trial{.load = request.value, .failure = rate > needed ? "" : "it is too slow"};
+      trial.needs.demand[ResourceKind::cpu] = needed / rate;
+      return trial;
+    }};
     const double fewest = nodes_per_shard_ > 1
                               ? 1
                               : number_setting(config, "/store/replication/replicas")
                                     .value_or(router_is_server() ? 1 : 3);
-    double too_few = fewest - 1;
-    double enough = HUGE_VAL;
-    for (int tried = 0;; ++tried) {
-      (rate > needed ? enough : too_few) = shards;
-      const bool is_bracketed = std::isfinite(enough);
-      if (tried == kMaxSizesTried || (is_bracketed ? enough - too_few <= std::max(1.0, enough / 10)
-                                                   : too_few >= kMaxShardsToBeatToday))
-        return is_bracketed ? static_cast<std::uint32_t>(enough) : 0;
-      const double guess = std::ceil(shards * needed / rate);
-      // Without a passing size, the steps grow so that the last try is the largest size.
-      shards = is_bracketed
-                   ? std::clamp(guess, too_few + 1, enough - 1)
-                   : std::min<double>(tried + 1 == kMaxSizesTried
-                                          ? HUGE_VAL
-                                          : std::max(guess, std::ceil(shards * (1 + 0.25 * tried))),
-                                      kMaxShardsToBeatToday);
-      const LoadProbe probe = probe_with_shards(config, shards);
-      rate = probe.bound(probe.rough_demand());
-    }
+    SearchAxis axis = count_axis(fewest, std::max(shards_, kMaxShardsToBeatToday), 1, kTolerance);
+    axis.last_resort = kMaxShardsToBeatToday;
+    start_axis_at(axis, shards_);
+    const std::optional<LoadOutcome> passed = find_limit(axis, {}, {0}, trials).passed;
+    return passed ? static_cast<std::uint32_t>(passed->load) : 0;
   }
 
   void describe_largest_value() {
