@@ -362,6 +362,8 @@ class CapacitySearch {
       }
       c.nodes = static_cast<std::uint32_t>(minimum.passed->load);
       for (LimitSearch& s : seeds) s.failed = minimum.failed;
+    } else {
+      c.rate_within_space = find_rate_within_space(first, options_.tolerance);
     }
     fill_utilization_and_headroom(design, seeds, c);
     estimate_nodes_needed_if_balanced(design, c);

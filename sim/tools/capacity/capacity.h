@@ -94,6 +94,8 @@ struct SustainedLoad {
   SizedCluster sized{};                            ///< only with CapacityOptions::rate
   /// The highest rate that keeps the headroom in every challenge; NaN if none was found or sought.
   double rate_with_headroom{NAN};
+  /// Without challenges, the highest rate whose data fits the nodes, if that of `limit` does not.
+  double rate_within_space{NAN};
 
   /// What joining nodes get in the last trial with a join.
   JoinRelief relief() const;

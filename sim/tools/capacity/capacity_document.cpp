@@ -313,7 +313,18 @@ class CapacityWriter {
     return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
   }
 
+  void write_space_limits() {
+    for (const SustainedLoad& c : found_.points) {
+      if (std::isnan(c.rate_within_space)) continue;
+      doc_.summary(
+          fmt::format("Space: the stored data grows with the rate, and{} fills a node above {}",
+                      has_multiple_designs() ? " with " + name_in_summary(c) : "",
+                      format_rate(c.rate_within_space)));
+    }
+  }
+
   void write_verdict() {
+    write_space_limits();
     const std::string title = options_.rate
                                   ? "cluster size"
                                   : max_throughput_column_title() + describe_survived_failure();

@@ -140,6 +140,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
     design["even_load_nodes"] = c.error.empty() ? Json(c.even_load_nodes) : Json();
     design["headroom"] = json_of_number(c.headroom);
     if (c.is_estimate) design["estimate"] = true;
+    if (!std::isnan(c.rate_within_space)) design["rate_within_space_per_s"] = c.rate_within_space;
     if (c.nodes_per_shard > 1) design["nodes_per_shard"] = c.nodes_per_shard;
     if (const auto cores = c.metrics.find(kRouterCores))
       design["router_cores"] = json_of_number(*cores);

@@ -326,6 +326,24 @@ LoadOutcome try_cluster_size(LimitSearch& search, double nodes, const RunOptions
   }
 }
 
+double find_rate_within_space(LimitSearch search, double tolerance) {
+  const SearchGoal goal{.headroom = 0,
+                        .only = {ResourceKind::disk_space, ResourceKind::memory_space}};
+  const auto with_needs = [](LoadOutcome trial) {
+    if (trial.metrics != nullptr) trial.needs = trial.metrics->needs();
+    return trial;
+  };
+  if (!search.passed || goal.is_met_by(with_needs(*search.passed))) return NAN;
+  TrialStore trials{[&](const TrialRequest& request) {
+    return with_needs(
+        search.test.run(request.value, search.nodes, search.found.demand, {.chance = false}));
+  }};
+  trials.add(0, 0, with_needs(*search.passed));
+  const double highest = search.passed->load;
+  const Bracket found = find_limit(rate_axis(highest, highest, tolerance), goal, {0}, trials);
+  return found.passed ? found.passed->load : NAN;
+}
+
 void LimitSearch::run(const RunOptions& options) {
   if (rate > 0) return find_fewest_nodes(*this, options);
   if (test.probe->is_limited_without_events())

@@ -56,6 +56,10 @@ SearchAxis cluster_size_axis(const LimitSearch& search, double min);
 /// Tests LimitSearch::rate on this many nodes.
 LoadOutcome try_cluster_size(LimitSearch& search, double nodes, const RunOptions& options);
 
+/// After a search for max throughput: if the data of that rate does not fit the nodes, the highest
+/// rate whose data does. NaN otherwise, or if no rate's data fits.
+double find_rate_within_space(LimitSearch search, double tolerance);
+
 /// The bound from the demand alone, to kCoarsePrecision. `first` is the result under the first
 /// seed; may be null.
 MeasuredThroughput estimate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
