@@ -223,7 +223,7 @@ TEST(ClusterLimitsSlow, SizeSearchAddsWholeShardsUpToTheNumberOfSlots) {
   const ConfigFile config = plain_store_with(three_node_shards());
   const Capacities found = capacities(config, options);
   EXPECT_EQ(found.points.at(0).nodes, 9U);
-  EXPECT_TRUE(has_text(capacity_document(config, found, options).summary_lines().rbegin()[1],
+  EXPECT_TRUE(has_text(capacity_document(config, found, options).summary_lines().rbegin()[2],
                        "4 shards x 3 nodes"));  // three would be at 83%
   const ConfigFile two_slots = plain_store_with(three_node_shards({"store.placement.slots=2"}));
   EXPECT_TRUE(has_text(capacities(two_slots, options).points.at(0).error,

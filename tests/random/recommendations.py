@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Goal: --quick recommends the design of the full scorecard, and a printed alternative makes its design hold.
+Only further seeds may overturn the answer of --quick, and only if it says that it is close.
 
 Method: each seed draws a cluster, a load and a data size for one of the six problems. The full scorecard reuses the
 full runs of --quick. A seed always gives the same result, so there are no false positives.
@@ -45,20 +46,29 @@ def alternatives_of(point):
         yield [f"--set=write_batch={point['write_batch']}"]
 
 
+def is_close_and_refuted(quick, full):
+    checks = [design.get("seed_check") for design in full["designs"] if design["name"] == quick["recommended"]]
+    is_refuted = any(check and not check["confirmed"] for check in checks)
+    return is_refuted and "Caution: this is close" in " ".join(quick["verdict"])
+
+
 def check(binary, seed):
     problem = draw_problem(seed)
     with tempfile.TemporaryDirectory() as folder:
         quick = scorecard(binary, folder, *problem, "--quick")
         full = scorecard(binary, folder, *problem)
-        faults = [f"--quick has {key} {quick[key]}" for key in ("result", "recommended") if quick[key] != full[key]]
+        is_overturned = is_close_and_refuted(quick, full)
+        faults = [f"--quick has {key} {quick[key]}" for key in ("result", "recommended")
+                  if quick[key] != full[key] and not is_overturned]
         point = full["breaking_point"]
         alternatives = list(alternatives_of(point))
         for options in alternatives:
             if scorecard(binary, folder, *problem, *options, "--design", point["design"])["result"] != "recommended":
                 faults.append(f"{point['design']} lacks headroom with {options}")
     screened = sum(cell.get("screened", False) for design in quick["designs"] for cell in design["cells"])
+    agreement = "further seeds refute the close answer of --quick" if is_overturned else "ok"
     print(f"seed {seed}: {' '.join(problem)}: {full['result']} {full['recommended']}; {screened} screened cells; "
-          f"{len(alternatives)} alternatives; {'; '.join(faults) or 'ok'}", flush=True)
+          f"{len(alternatives)} alternatives; {'; '.join(faults) or agreement}", flush=True)
     return not faults
 
 
