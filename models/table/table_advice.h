@@ -1,6 +1,7 @@
 #pragma once
 
 #include "models/table/execution/table_workload.h"
+#include "sim/cluster/system_parts.h"
 #include "sim/engine/error.h"
 #include "sim/products/products.h"
 

@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "models/store/records/collections.h"
 #include "models/table/routing/pinned_placement.h"
 #include "models/table/schema/key_domains.h"
 

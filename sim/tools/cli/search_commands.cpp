@@ -33,6 +33,7 @@
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/command_cost.h"
 #include "sim/tools/values/shown_metric.h"
