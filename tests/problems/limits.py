@@ -102,6 +102,15 @@ class Limits(CommandTest):
         text = self.words("capacity", TINY | {"challenges": {"hot key": HOT_KEY}}, "--fewest-nodes", status=3)
         self.assertRegex(text, r"one key has 6\d\.\d% of the requests \(hot=200%\).*; normal load needs 3 nodes")
 
+    def test_key_that_fills_a_disk_is_blamed_only_on_a_setting_that_decides_its_data(self):
+        options = ("--fewest-nodes", "--quick", "--challenge=normal")
+        disks = {"data_size": "20GB", "disk": "2GB", "rate": 300, "cores": 4} | SHORT
+        self.assertIn("one key stores too much (workload.largest)",
+                      self.words("capacity", "orders", "--design=by customer", *options, status=3, **disks,
+                                 **{"largest.share": "50%"}))
+        self.assertIn("one key stores too much; try",
+                      self.words("capacity", "video", "--design=by tag", *options, status=3, **disks))
+
     def test_rate_with_headroom_is_four_fifths_of_the_saturating_rate(self):
         design = self.design(TINY, **{"challenge.window": "5s"})
         self.assertTrue(0.88 * 4800 < design["rate_with_headroom_per_s"] <= 4800, design["rate_with_headroom_per_s"])

@@ -69,6 +69,14 @@ std::string_view skew_setting_of(const ConfigFile& config) {
                                                           : "workload.keys.distribution";
 }
 
+/// Whether skew_setting_of() also decides how much each key stores. Otherwise a system's own
+/// settings may, such as the distribution of the tags in `video`.
+bool does_data_follow_skew(const ConfigFile& config) {
+  const JsonValue* follows = value_at(config.points[0].config, "/workload/history/follows_skew");
+  return skew_setting_of(config) == "workload.largest" ||
+         (follows != nullptr && compact_json_text(*follows) == "true");
+}
+
 }  // namespace
 
 SizingOutput::SizingOutput(const ConfigFile& config, const Capacities& found,
@@ -206,9 +214,10 @@ std::string SizingOutput::hot_key_clause(const SustainedLoad& design) const {
   const SizedCluster& sized = design.sized;
   if (sized.hottest_key_share * sized.failing_nodes <= 2) return {};
   if (sized.limit_kind == SizeLimit::space) {
-    return is_limit_uneven(sized)
+    if (!is_limit_uneven(sized)) return {};
+    return does_data_follow_skew(config_)
                ? fmt::format(": one key stores too much ({})", skew_setting_of(config_))
-               : "";
+               : ": one key stores too much";
   }
   const ChallengeStrength strength = limiting_strength(design);
   return fmt::format(": one key has {} of the requests ({})",
