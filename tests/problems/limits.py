@@ -76,7 +76,7 @@ class Limits(CommandTest):
                             service="100us", objective=["p99 < 2ms"], **{"cluster.node.disk.read": "5ms"})["sized"]
         self.assertIn(sized["nodes"], (39, 42))
 
-    def test_further_nodes_are_no_remedy_for_a_spare_without_replicas(self):
+    def test_further_nodes_do_not_help_a_spare_without_replicas(self):
         plain = {name: value for name, value in TINY.items() if not name.startswith(("challenge", "designs"))}
         self.assertIn("too few replicas are up",
                       self.words("capacity", plain, "--rate=5000", "--spare=1", "--seeds=2", status=3))

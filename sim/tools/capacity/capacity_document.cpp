@@ -210,7 +210,7 @@ class CapacityWriter {
     return cells;
   }
 
-  /// For the design that sustains the most with headroom, and is not flagged.
+  /// States the highest rate that any unflagged design sustains with the wanted headroom.
   std::string rate_with_headroom_line() const {
     const SustainedLoad* best = nullptr;
     for (const SustainedLoad& c : found_.points) {

@@ -298,7 +298,8 @@ LoadOutcome try_cluster_size(LimitSearch& search, double nodes, const RunOptions
     // No size relieves routers or a quota, unless retries due to saturated nodes load them.
     const double utilization = (*outcome.metrics)[kMaxUtilization];
     outcome.is_hopeless = outcome.cluster_wide && utilization < kLimitingUtilization;
-    // More nodes would only dilute the keys that have lost too many replicas.
+    // Errors on lightly loaded nodes mean that some keys have too few live replicas. More nodes
+    // would lower the share of such keys, but not make them available.
     constexpr double kLightUtilization = 0.25;
     if (search.test.spare.any() && utilization < kLightUtilization && !outcome.passes() &&
         (*outcome.metrics)[kErrorRate] > kUsualFailures)

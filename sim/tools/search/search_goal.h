@@ -14,7 +14,7 @@ namespace shardsim {
 /// What a value must achieve in every test.
 struct SearchGoal {
   std::optional<double> headroom{};  ///< without it, a trial only has to pass
-  /// If there are any, only their headroom counts, even if the trial fails.
+  /// If not empty, the goal is the headroom of these resources alone, even in a failing trial.
   std::vector<ResourceKind> only{};
   std::uint32_t seeds{1};  ///< it must do so under each
   /// With one seed and a headroom, a close answer gets a SeedCheck in its deciding test.
@@ -22,7 +22,7 @@ struct SearchGoal {
   bool accepts_short_runs{};
   /// A test that has passed at a harder value need not run at the answer, unless it moves data.
   bool trusts_harder_values{};
-  /// Whether a failure needs another remedy than this axis; may be empty.
+  /// Returns true for a failure that no value of this axis can fix; may be empty.
   std::function<bool(const LoadOutcome&)> ends_search{};
 
   bool is_met_by(const LoadOutcome& trial) const;

@@ -28,7 +28,8 @@ std::uint32_t min_cluster_size(const SearchedDesign& design, const Spare& spare)
 LimitSearch make_capacity_search(const SearchedDesign& design, const std::vector<Expectation>& slo,
                                  const Spare& spare, double rate);
 
-/// The trials of these searches for a size, one search per seed. They must stay in place.
+/// Combines the trials of one size search per seed. The store refers to `seeds`, which must outlive
+/// it and must not be resized.
 TrialStore size_trials_of(LimitSearches& seeds, const RunOptions& options);
 
 /// Runs searches without challenges in parallel, one per thread.

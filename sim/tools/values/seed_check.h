@@ -12,7 +12,7 @@
 namespace shardsim {
 
 inline constexpr std::uint32_t kConfirmingSeeds = 5;
-/// A demand within this distance of its threshold is close.
+/// A demand within this margin of the highest one with headroom is confirmed under further seeds.
 inline constexpr double kCloseMargin = 0.05;
 /// If the ten hottest keys have this share of the requests, their placement decides the demand.
 inline constexpr double kFewKeysShare = 0.25;
@@ -25,7 +25,8 @@ constexpr bool is_close_to_threshold(double demand, double headroom, double top_
          (top_10_share >= kFewKeysShare && 2 * demand > threshold);
 }
 
-/// One cell under several seeds. They end as soon as the outcome is certain.
+/// The result of repeating one cell under several seeds. The repetitions stop as soon as the
+/// remaining seeds cannot change the outcome.
 struct SeedCheck {
   std::string challenge{};
   std::uint32_t seeds{};  ///< 0 if there was no check

@@ -21,7 +21,7 @@ class FindLimit : public testing::Test {
   static Formula linear(double limit, double constant = 0) {
     return [=](double rate, std::uint32_t) { return constant + (1 - constant) * rate / limit; };
   }
-  /// The demand on a node if `work` nodes' worth is spread evenly.
+  /// The demand on the busiest node: a hot key, plus an even share of the total `work`.
   static Formula spread(double work, double hot_key = 0) {
     return [=](double nodes, std::uint32_t) { return hot_key + work / nodes; };
   }

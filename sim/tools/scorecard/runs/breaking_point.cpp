@@ -107,7 +107,7 @@ class BreakingPointSearch {
     return all;
   }
 
-  /// Its tests are the scorecard's challenges.
+  /// In the returned store, a test's index is that of a challenge in the scorecard.
   TrialStore trials_with(const Assignments& assignments) const {
     return TrialStore{[this, assignments](const TrialRequest& request) -> LoadOutcome {
       try {

@@ -33,7 +33,8 @@ bool is_challenge_impossible(const ConfigFile& config, const CellOfConfig& cell,
 /// The first seed's point of a cell that has a result.
 const Point& point_of(const ConfigFile& config, const ScorecardCell& cell);
 
-/// For a changed copy of one of the config's points. Throws UsageError if it is invalid.
+/// Builds the scenario of `point`, which may be a modified copy of one of the config's points.
+/// Throws UsageError if it is invalid.
 Scenario scenario_of_point(const ConfigFile& config, const Point& point);
 
 /// A point's request rate, which searches scale: a cycle or steps as they are written, while a
