@@ -208,6 +208,17 @@ def print_noise(pool, options):
         print(f"{system} {name}: standard deviation {deviation:.1%} in {len(values)} problems")
 
 
+def report(laws, seeds, results):
+    """Prints each seed's outcome, and returns the exit status."""
+    violations = 0
+    for seed, (found, problem) in zip(seeds, results):
+        violations += bool(found)
+        outcome = f"{'; '.join(found)}; {problem}" if found else "ok"
+        print(f"seed {seed}, {laws[seed % len(laws)].__name__}: {outcome}", flush=True)
+    print(f"{violations} of {len(seeds)} problems violate their law")
+    return 1 if violations else 0
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("binary", type=lambda path: pathlib.Path(path).resolve())
@@ -215,18 +226,12 @@ def main():
     parser.add_argument("--jobs", type=int, default=1)
     parser.add_argument("--noise", action="store_true")
     options = parser.parse_args()
-    violations = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         if options.noise:
             print_noise(pool, options)
             return 0
         results = pool.map(lambda seed: check(options.binary, seed, LAWS[seed % len(LAWS)]), options.seeds)
-        for seed, (found, problem) in zip(options.seeds, results):
-            violations += bool(found)
-            outcome = f"{'; '.join(found)}; {problem}" if found else "ok"
-            print(f"seed {seed}, {LAWS[seed % len(LAWS)].__name__}: {outcome}", flush=True)
-    print(f"{violations} of {len(options.seeds)} problems violate their law")
-    return 1 if violations else 0
+        return report(LAWS, options.seeds, results)
 
 
 if __name__ == "__main__":

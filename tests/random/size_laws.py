@@ -21,7 +21,7 @@ import subprocess
 import sys
 import tempfile
 
-from laws import SYSTEMS, Problem, Refused
+from laws import SYSTEMS, Problem, Refused, report
 
 MAX_P99_US = 200_000
 MAX_ERROR_RATE = 0.001
@@ -117,15 +117,9 @@ def main():
     parser.add_argument("--seeds", type=int, nargs="+", required=True)
     parser.add_argument("--jobs", type=int, default=1)
     options = parser.parse_args()
-    violations = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         results = pool.map(lambda seed: check(options.binary, seed), options.seeds)
-        for seed, (found, problem) in zip(options.seeds, results):
-            violations += bool(found)
-            outcome = f"{'; '.join(found)}; {problem}" if found else "ok"
-            print(f"seed {seed}, {LAWS[seed % len(LAWS)].__name__}: {outcome}", flush=True)
-    print(f"{violations} of {len(options.seeds)} problems violate their law")
-    return 1 if violations else 0
+        return report(LAWS, options.seeds, results)
 
 
 if __name__ == "__main__":
