@@ -158,6 +158,8 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                                         watched);
   }
   void add_time_scales(TimeScales& scales) const override {
+    // A fan-out lasts long, but begins at once.
+    scales.deferred_work = store_time_sampling_rules(false).effects_last;
     if (config_.watch.on)
       scales.changes.push_back({"/feed/watch/posts_at", config_.watch.posts_at, Duration{0}});
   }

@@ -39,6 +39,8 @@ struct TimeScales : SampleRules {
   bool has_bursts{};  ///< requests arrive in bursts and pauses
   bool drifts{};      ///< the popular keys change all the time
   bool has_stalls{};  ///< nodes pause, compact or take snapshots now and then
+  /// How long the work of a request may wait before it begins; by default `effects_last`.
+  Duration deferred_work{};
 
   /// When the last of `changes` is complete.
   Duration last_change() const {

@@ -43,9 +43,10 @@ void describe_challenge_verdict(const ChallengeVerdict& verdict, MetricSink& sin
                "the data moved, all bounds met, no limit broken and no call refused. Otherwise 0.");
   sink.called("the share of runs in which the design holds", "holds");
   sink.more_is_better();
-  sink.text("failure", design_check_name(verdict.failure),
-            "The first of data_loss, errors, overload, backlog, stalled_migration, data_moved, "
-            "bound, no_requests, limit and refused that applies, or none.");
+  sink.text(
+      "failure", design_check_name(verdict.failure),
+      "The first of data_loss, errors, overload, backlog, stalled_migration, data_moved, "
+      "bound, no_requests, limit, refused and, in a short run, undecided that applies, or none.");
   sink.text("cell", verdict.cell, "That failure in brief, or else the peak utilization.");
   sink.text("reason", verdict.reason, "All failures in words; empty if the design holds.");
 }
@@ -130,6 +131,30 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.in_percent();
 }
 
+void describe_short_run(const std::optional<DemandInterval>& interval, MetricSink& sink) {
+  const DemandInterval known = interval.value_or(DemandInterval{});
+  sink.object_if(
+      interval.has_value(), "short_run", "Present only with /challenge/demand_threshold.", [&] {
+        sink.number("min_demand", known.min,
+                    "The lowest demand that a full run may have; 0 if caches are still cold.");
+        sink.called("the lower end of a short run's demand", "demand at least");
+        sink.in_percent();
+        sink.number(
+            "max_demand", std::isinf(known.max) ? kUnknown : known.max,
+            "The highest; null near saturation, or if some work has not begun, such as a pause.");
+        sink.called("the upper end of a short run's demand", "demand at most");
+        sink.in_percent();
+      });
+}
+
+std::optional<DemandInterval> stored_short_run(const nlohmann::ordered_json& challenge) {
+  auto run = challenge.value("short_run", nlohmann::ordered_json{});
+  if (!run.is_object() || !run["min_demand"].is_number()) return {};
+  return DemandInterval{run["min_demand"].get<double>(), run["max_demand"].is_number()
+                                                             ? run["max_demand"].get<double>()
+                                                             : kInfinite};
+}
+
 std::vector<MeasuredBound> stored_challenge_bounds(const nlohmann::ordered_json& challenge) {
   std::vector<MeasuredBound> bounds;
   for (auto& bound : challenge.value("bounds", nlohmann::ordered_json{})) {
@@ -180,6 +205,7 @@ void describe_challenge(const ChallengeMetrics& run, MetricSink& sink) {
     describe_challenge_verdict(judge_challenge(run), sink);
     describe_challenge_requests(run, sink);
     describe_challenge_cluster(run, sink);
+    describe_short_run(run.short_run, sink);
     sink.list("bounds", run.seen.bounds,
               "The bounds of /challenge/slo, except those on operations without requests.",
               [&](const MeasuredBound& bound) {
@@ -229,7 +255,8 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
                           .space_utilization = number("space_utilization"),
                           .space = text("space"),
                           .moves_too_much = moves_too_much(number(moved), number("ideal_over_all")),
-                          .relief = join_relief_named(text("new_nodes_get"))};
+                          .relief = join_relief_named(text("new_nodes_get")),
+                          .short_run = stored_short_run(*stored)};
 }
 
 }  // namespace shardsim

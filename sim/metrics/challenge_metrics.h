@@ -13,6 +13,7 @@
 #include "sim/cluster/join_relief.h"
 #include "sim/engine/alias.h"
 #include "sim/engine/units.h"
+#include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/metric_sink.h"
@@ -54,6 +55,8 @@ struct ChallengeMetrics {
   double fullest_node_bytes{kUnknown};
   double scatter_utilization{};
   JoinRelief relief{};  ///< the least of any join
+  /// Of a short run: the demand that a full run may have, without that on space.
+  std::optional<DemandInterval> short_run{};
 };
 
 struct ChallengeVerdict {
@@ -86,7 +89,14 @@ struct ChallengeOutcome {
 
   bool moves_too_much{};
   JoinRelief relief{};
+  std::optional<DemandInterval> short_run{};  ///< see ChallengeMetrics
 
+  bool is_undecided() const { return verdict.failure == DesignCheck::undecided; }
+  /// False for a short run that leaves open whether the design holds within this demand.
+  bool decides(double max_demand) const {
+    if (!short_run || short_run->min > max_demand || space_utilization > max_demand) return true;
+    return !is_undecided() && (!verdict.holds() || short_run->max <= max_demand);
+  }
   /// Whether it fails by refused calls or the data that it moves or loses, and overload is not the
   /// cause.
   bool fails_at_any_load() const {

@@ -18,6 +18,12 @@ inline constexpr const char* kDemandDescription =
 
 enum class DemandBound : std::uint8_t { none, lower, upper };
 
+/// A confidence interval of the highest demand on any instance.
+struct DemandInterval {
+  double min{};
+  double max{};
+};
+
 /// The demand on one kind of resource; unknown if the cluster has none.
 struct DemandOnResource {
   double max{kUnknown};

@@ -183,6 +183,10 @@ FailedChecks check_refused_calls(const Observations& seen) {
                     readable_percent(seen.refused) + " of the calls are refused");
 }
 
+FailedChecks check_is_decided(const Observations& seen) {
+  return failure_if(seen.is_undecided, "undecided", "a short run cannot decide this cell");
+}
+
 struct ListedCheck {
   DesignCheck check;
   std::string_view name;
@@ -200,6 +204,7 @@ constexpr auto kDesignChecks = std::to_array<ListedCheck>({
     {DesignCheck::no_requests, "no_requests", &check_has_requests},
     {DesignCheck::limit, "limit", &check_limits},
     {DesignCheck::refused, "refused", &check_refused_calls},
+    {DesignCheck::undecided, "undecided", &check_is_decided},
 });
 
 }  // namespace

@@ -100,7 +100,8 @@ struct Observations {
   std::vector<MeasuredBound> bounds{};
   bool has_requests{true};
   std::vector<LimitUse> limits{};
-  double refused{};  ///< the share of a schema's calls that the product refuses
+  double refused{};     ///< the share of a schema's calls that the product refuses
+  bool is_undecided{};  ///< a short run has shown neither that it holds nor that it fails
 
   /// Sets `limits` and `refused`. `value_of` gives NaN for a missing metric.
   void read_limits(const std::function<double(const std::string&)>& value_of);
@@ -127,7 +128,8 @@ enum class DesignCheck : std::uint8_t {
   bound,
   no_requests,
   limit,
-  refused
+  refused,
+  undecided
 };
 
 /// The enumerator's name, as results store it.

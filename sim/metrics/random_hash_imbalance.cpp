@@ -219,12 +219,77 @@ ReducedKeyLoads approximate_with_fewer_keys(const Popularity& popularity, double
   return parts;
 }
 
+/// The loads of the nodes under a growing number of random hash functions.
+class RandomHashLoads {
+ public:
+  RandomHashLoads(RandomHashPlacer& hash, const ReducedKeyLoads& parts, double first_alone,
+                  std::size_t nodes)
+      : hash_(hash),
+        parts_(parts),
+        each_(1 - first_alone),
+        first_(static_cast<double>(hash.replication_factor()) * first_alone),
+        placed_replicas_(nodes) {}
+
+  void extend_to(std::size_t hashes) {
+    std::vector<std::uint32_t> nodes;
+    while (loads_.size() < hashes) {
+      std::vector<double>& load = loads_.emplace_back(placed_replicas_.size());
+      hash_.place_keys(parts_.keys.size(), nodes);
+      const std::uint32_t* replicas = nodes.data();
+      for (const double key : parts_.keys) {
+        for (const std::uint32_t node : std::span{replicas, hash_.replication_factor()}) {
+          load[node] += each_ * key;
+          placed_replicas_[node] += 1;
+        }
+        load[replicas[0]] += first_ * key;
+        replicas += hash_.replication_factor();
+      }
+    }
+  }
+
+  /// `capacities` are 0 for the nodes that get no keys, and `total` is the load of all keys.
+  RandomHashImbalance imbalance(std::span<const double> capacities, double total) const {
+    const auto hashes = static_cast<double>(loads_.size());
+    const std::vector<double> mean_replicas = hash_.mean_replicas_per_key_by_node(
+        placed_replicas_, static_cast<double>(parts_.keys.size()) * hashes);
+    const double mean_load = static_cast<double>(hash_.replication_factor()) * total /
+                             std::accumulate(capacities.begin(), capacities.end(), 0.0);
+    double sum = 0;
+    double squares = 0;
+    for (const std::vector<double>& load : loads_) {
+      double largest = 0;
+      for (std::size_t i = 0; i < load.size(); ++i) {
+        if (!(capacities[i] > 0)) continue;
+        const double even = parts_.even * (each_ * mean_replicas[i] +
+                                           first_ * hash_.expected_primary_fraction_on_node(i));
+        largest = std::max(largest, (load[i] + even) / capacities[i]);
+      }
+      sum += largest / mean_load;
+      squares += largest / mean_load * (largest / mean_load);
+    }
+    const double variance = std::max(0.0, squares / hashes - sum / hashes * (sum / hashes));
+    return {
+        .mean = sum / hashes, .standard_deviation = std::sqrt(variance), .hashes = loads_.size()};
+  }
+
+ private:
+  RandomHashPlacer& hash_;
+  const ReducedKeyLoads& parts_;
+  double each_;   ///< the share of a key's load on each replica
+  double first_;  ///< and on top of that on the first
+  std::vector<double> placed_replicas_;
+  std::vector<std::vector<double>> loads_;
+};
+
 RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
                                            std::span<const double> weights,
                                            const ReplicaConstraints& rules, std::uint64_t seed,
                                            std::span<const double> capacities) {
   std::vector<double> usable(weights.begin(), weights.end());
-  for (std::size_t i = 0; i < usable.size(); ++i) usable[i] *= capacities[i] > 0 ? 1 : 0;
+  std::vector<double> usable_capacities(capacities.begin(), capacities.end());
+  for (std::size_t i = 0; i < usable.size(); ++i) {
+    if (!(usable[i] > 0 && capacities[i] > 0)) usable[i] = usable_capacities[i] = 0;
+  }
   RandomHashPlacer hash{usable, rules, seed};
   double total = 0;
   for (const PopularityGroup& g : popularity.groups) total += g.share_each * std::round(g.keys);
@@ -235,52 +300,19 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   const auto n = static_cast<double>(weights.size());
   const auto copies = static_cast<double>(hash.replication_factor());
   const ReducedKeyLoads parts = approximate_with_fewer_keys(popularity, 1000 + 64 * n / copies);
-  // Choose the number of simulated hash functions for a budget of about 10 ms and 16 MB, or more
-  // for very large clusters. The maximum over many nodes varies little, so these need fewer.
-  const auto keys = static_cast<double>(parts.keys.size());
+  // The number of simulated hash functions doubles until the mean is precise, or up to a budget of
+  // about 10 ms and 16 MB. The maximum over many nodes varies little, so these need fewer.
+  constexpr double kRelativeError = 0.005;
   const double min_hashes = std::clamp(2.4e4 / n, 8.0, 64.0);
-  const double max_hashes = std::clamp(2e6 / n, min_hashes, 1000.0);
-  const auto hashes =
-      static_cast<std::size_t>(std::clamp(1e6 / (keys * copies), min_hashes, max_hashes));
-
-  const double each = 1 - rules.first_alone;
-  const double first = copies * rules.first_alone;
-  std::vector<std::vector<double>> loads(hashes, std::vector<double>(weights.size()));
-  std::vector<double> placed_replicas(weights.size());
-  std::vector<std::uint32_t> nodes;
-  for (std::vector<double>& load : loads) {
-    hash.place_keys(parts.keys.size(), nodes);
-    const std::uint32_t* replicas = nodes.data();
-    for (const double key : parts.keys) {
-      for (const std::uint32_t node : std::span{replicas, hash.replication_factor()}) {
-        load[node] += each * key;
-        placed_replicas[node] += 1;
-      }
-      load[replicas[0]] += first * key;
-      replicas += hash.replication_factor();
-    }
+  const auto max_hashes =
+      static_cast<std::size_t>(std::clamp(1e6 / (static_cast<double>(parts.keys.size()) * copies),
+                                          min_hashes, std::clamp(2e6 / n, min_hashes, 1000.0)));
+  RandomHashLoads loads{hash, parts, rules.first_alone, weights.size()};
+  for (auto hashes = static_cast<std::size_t>(min_hashes);; hashes *= 2) {
+    loads.extend_to(std::min(hashes, max_hashes));
+    const RandomHashImbalance found = loads.imbalance(usable_capacities, total);
+    if (hashes >= max_hashes || found.standard_error() <= kRelativeError * found.mean) return found;
   }
-  const std::vector<double> mean_replicas =
-      hash.mean_replicas_per_key_by_node(placed_replicas, keys * static_cast<double>(hashes));
-  double capacity = 0;
-  for (std::size_t i = 0; i < weights.size(); ++i) capacity += usable[i] > 0 ? capacities[i] : 0;
-  double sum = 0;
-  double squares = 0;
-  for (const std::vector<double>& load : loads) {
-    double largest = 0;
-    for (std::size_t i = 0; i < load.size(); ++i) {
-      if (!(usable[i] > 0)) continue;
-      const double even = parts.even * (each * mean_replicas[i] +
-                                        first * hash.expected_primary_fraction_on_node(i));
-      largest = std::max(largest, (load[i] + even) / capacities[i]);
-    }
-    const double ratio = largest * capacity / (copies * total);
-    sum += ratio;
-    squares += ratio * ratio;
-  }
-  const auto h = static_cast<double>(hashes);
-  const double variance = std::max(0.0, squares / h - sum / h * (sum / h));
-  return {.mean = sum / h, .standard_deviation = std::sqrt(variance), .hashes = hashes};
 }
 
 }  // namespace

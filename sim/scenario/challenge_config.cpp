@@ -21,6 +21,10 @@ void ChallengeConfig::describe(Fields& f) {
           "At a low rate, the window is lengthened until it expects this many requests, but to no "
           "more than 60 s.");
   f.field("slo", slo, R"(Bounds that must hold in the window, such as ["p99 < 50ms"].)");
+  f.field("demand_threshold", demand_threshold,
+          "Set by --quick and searches, for a short run: the window ends once the demand is known "
+          "to be above or below this share of the capacity.",
+          {0, 1});
 }
 
 Duration ChallengeConfig::window_at(Rate rate) const {

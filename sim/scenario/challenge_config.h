@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct ChallengeConfig {
   Duration window{1'000'000'000};
   std::uint32_t min_requests{5000};
   std::vector<std::string> slo{};
+  std::optional<double> demand_threshold{};  ///< makes this a short run; see ShortRunWatch
   void describe(Fields& f);
   /// The window for a workload of this rate, which is 0 for a trace or a closed loop.
   Duration window_at(Rate rate) const;

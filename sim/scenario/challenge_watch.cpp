@@ -22,6 +22,7 @@
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/followed_requests.h"
 #include "sim/scenario/stored_space.h"
+#include "sim/scenario/time_scales.h"
 
 namespace shardsim {
 
@@ -43,10 +44,7 @@ void measure_migrations(const SystemReport& report, Observations& run) {
 
 /// How long the load goes on after the window for the sake of its batch requests.
 Duration max_wait_for_batches(const Scenario& scenario) {
-  const auto is_sent_batch = [&](const Operation& o) {
-    return o.is_batch && scenario.workload().may_have(o.name);
-  };
-  if (std::ranges::none_of(scenario.operations(), is_sent_batch)) return {};
+  if (!sends_batch_work(scenario)) return {};
   return std::min(scenario.clients.batch_timeout.value_or(scenario.clients.timeout),
                   kMaxWaitForRequests);
 }
@@ -65,6 +63,7 @@ ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log)
       run_{.name = scenario.challenge.name,
            .start = scenario.challenge.at,
            .window_start = scenario.warmup} {
+  if (scenario.challenge.demand_threshold) short_run_.emplace(scenario);
   std::vector<Problem> errors;
   run_.seen.bounds = read_challenge_bounds(scenario, errors);
   if (!errors.empty()) throw UsageError(errors);
@@ -99,6 +98,7 @@ Duration ChallengeWatch::time_to_next_look(Duration now) const {
   // The window's first look follows the reset of the counters.
   if (now <= scenario_.warmup)
     return std::min(std::max(step, now / kLooksPerWindow), scenario_.warmup + Duration{1} - now);
+  if (short_run_ && !is_growth_decided_) return short_run_->time_to_next_look();
   return is_growth_decided_ ? step : std::min(step, next_growth_test_ - now);
 }
 
@@ -108,6 +108,8 @@ void ChallengeWatch::observe(RunProgress progress) {
   if (is_growth_decided_ && next_batch_test_ == Duration::max()) return;
   progress.requests = requests_.started_since_window_start();
   growth_.observe(progress);
+  if (short_run_ && now_ > scenario_.warmup)
+    short_run_->observe(progress, requests_.in_window(), !growth_.which_backlog_grows().empty());
   if (now_ >= next_batch_test_) watch_long_batches();
   if (!is_growth_decided_ && now_ >= next_growth_test_) decide_growth();
 }
@@ -159,19 +161,26 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
     raise_peak_utilization(utilizations);
     later_peaks_[ResourceKind::consumer] = utilizations[ResourceKind::consumer];
   }
+  if (short_run_) {
+    is_growth_decided_ = true;
+    return;
+  }
   open_batches_ = requests_.open_batches();
   if (requests_.open_early_batches() > 0) next_batch_test_ = now_ + window_;
   decide_growth();
+}
+
+double ChallengeWatch::quota_utilization(const ResourceDescription& quota) const {
+  if (quota.kind == ResourceKind::key_rate) return key_quota_utilization(run_.seen.limits);
+  const auto found = numbers_.find(quota.utilization);
+  return found != numbers_.end() ? found->second : kUnknown;
 }
 
 void ChallengeWatch::raise_peak_utilization(const PerResource<double>& utilizations) {
   for (const ResourceDescription& r : kResourceKinds) {
     double utilization = utilizations[r.kind];
     if (r.is_quota()) {
-      if (r.kind == ResourceKind::key_rate)
-        utilization = key_quota_utilization(run_.seen.limits);
-      else if (const auto found = numbers_.find(r.utilization); found != numbers_.end())
-        utilization = found->second;
+      utilization = quota_utilization(r);
       // Burst capacity hides a saturated quota from the errors of a short run.
       if (utilization > 1) run_.seen.overload = Saturation{.resource = r.kind};
     } else if (r.kind != ResourceKind::consumer) {
@@ -236,6 +245,10 @@ bool ChallengeWatch::awaits_requests() const {
 }
 
 bool ChallengeWatch::needs_extra_time() const {
+  if (short_run_) {
+    return short_run_->may_hold() && requests_.in_window().open > 0 &&
+           now_ < run_.window_end + window_;
+  }
   if (now_ < scenario_.duration || is_hopeless()) return false;
   return !is_growth_decided_ || (awaits_requests() && now_ < end_of_load_ + kMaxWaitForRequests);
 }
@@ -275,6 +288,18 @@ Numbers ChallengeWatch::corrected_metrics() const {
 }
 
 ChallengeMetrics ChallengeWatch::measured() const {
+  ChallengeMetrics run = observations();
+  if (!short_run_) return run;
+  double quota_usage = kUnknown;
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (r.is_quota()) quota_usage = std::fmax(quota_usage, quota_utilization(r));
+  }
+  run.seen.is_undecided = requests_.in_window().open > 0;
+  short_run_->limit_to_certain(run, quota_usage);
+  return run;
+}
+
+ChallengeMetrics ChallengeWatch::observations() const {
   ChallengeMetrics run = run_;
   run.extra_time = now_ - run.window_end;
   run.requests_before = requests_.before_window().started;

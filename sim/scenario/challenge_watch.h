@@ -10,6 +10,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/challenge_requests.h"
 #include "sim/scenario/growth_watch.h"
+#include "sim/scenario/short_run_watch.h"
 
 namespace shardsim {
 
@@ -42,8 +43,10 @@ class ChallengeWatch {
     return is_overload_certain() ? now_ > scenario_.warmup + Duration{1}
                                  : requests_.is_hopeless(kStart + now_, hopeless_error_rate_);
   }
-  /// Clients must then stop sending, even before the window.
   bool is_overload_certain() const { return certain_overload_.has_value(); }
+  /// Whether clients must stop sending, perhaps even before the window.
+  bool stops_load() const { return is_overload_certain() || (short_run_ && short_run_->is_over()); }
+  bool ends_window() const { return is_hopeless() || (short_run_ && short_run_->is_over()); }
   /// `metrics` is the JSON text of the run's other metrics.
   void close_window(const System& system, const SystemReport& report, std::string_view metrics);
   bool needs_extra_time() const;
@@ -53,10 +56,18 @@ class ChallengeWatch {
   /// The utilizations that begin after the window's start: those of long batch requests, and of
   /// consumers that repartitioning has replaced.
   const PerResource<double>& later_peaks() const { return later_peaks_; }
+  /// Set in a short run that has lasted long enough.
+  std::optional<DemandEstimate> demand_estimate() const {
+    return short_run_ ? short_run_->estimate() : std::nullopt;
+  }
 
  private:
   void count_losses(const System& system, const SystemReport& report);
   void raise_peak_utilization(const PerResource<double>& utilizations);
+  /// Unknown if the cluster has no such quota.
+  double quota_utilization(const ResourceDescription& quota) const;
+  /// measured(), with all failures of a short run, even the uncertain ones.
+  ChallengeMetrics observations() const;
   void watch_for_certain_overload(const Cluster& cluster);
   void watch_long_batches();
   bool has_open_batches() const;
@@ -71,6 +82,7 @@ class ChallengeWatch {
   Duration end_of_load_;
   ChallengeRequests requests_;
   GrowthWatch growth_;
+  std::optional<ShortRunWatch> short_run_;
   ChallengeMetrics run_;  ///< without the requests and the values of the bounds
   Numbers numbers_;
   std::map<std::string, double> losses_;  ///< by label

@@ -10,11 +10,13 @@
 #include "sim/cluster/system_report.h"
 #include "sim/scenario/certain_overload.h"
 #include "sim/scenario/demand.h"
+#include "sim/scenario/demand_estimator.h"
 #include "sim/scenario/demand_meter.h"
 #include "sim/scenario/demand_run.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/sample_plan.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/short_run_watch.h"
 #include "sim/scenario/time_scales.h"
 
 namespace shardsim {
@@ -68,6 +70,7 @@ class AmpleRun {
     run_.start_mix({});
     if (!advance(scenario_.warmup, full_events) && run_.elapsed() < steady_from) return {};
     begin_window();
+    if (scenario_.challenge.demand_threshold) return estimate_in_short_run();
     const bool is_stationary = is_time_invariant(scenario_, *workload_) && !scales.has_stalls &&
                                scales.rhythm == Duration{0} && steady_from <= from_;
     const bool is_complete = advance(from_ + scenario_.duration - scenario_.warmup,
@@ -83,6 +86,31 @@ class AmpleRun {
   }
 
  private:
+  std::optional<Demand> estimate_in_short_run() {
+    constexpr double kRelativePrecision = 0.03;
+    DemandEstimator estimator{scenario_.cluster, scenario_.duration - scenario_.warmup};
+    estimator.observe(run_.cluster(), run_.system(), from_);
+    std::optional<DemandEstimate> estimate;
+    const auto is_over = [&] {
+      return estimate &&
+             (run_.events() > short_run_event_budget(scenario_.cluster) ||
+              estimate->busiest().standard_error <= kRelativePrecision * estimate->busiest().peak);
+    };
+    while (!is_over() && run_.elapsed() < scenario_.duration) {
+      if (excess_of_request_memory(run_.cluster())) return {};
+      send_until(run_.elapsed() + estimator.time_to_next_look());
+      estimator.observe(run_.cluster(), run_.system(), run_.elapsed());
+      estimate = estimator.estimate();
+    }
+    Demand demand = demand_in_window();
+    if (estimate) estimate->apply_to(demand);
+    const BlindSpots blind = blind_spots_of(scenario_);
+    if (demand.bound == DemandBound::none && (blind.may_need_less || blind.may_spread))
+      demand.bound = DemandBound::upper;
+    demand.remaining_errors = kUnknown;
+    return demand;
+  }
+
   /// False if the run has spent these events or its memory before it reaches `time`.
   bool advance(Duration time, double max_events) {
     constexpr double kLooks = 32;

@@ -86,9 +86,10 @@ void GrowthWatch::observe(const RunProgress& progress) {
       look.backlogs[backlog.label] = backlog;
     last_backlogs_ = look.backlogs;
   }
-  const bool drops_first_quarter = scenario_->challenge.on
-                                       ? last_ > scenario_->duration
-                                       : scenario_->has_static_cluster_and_placement();
+  const bool drops_first_quarter =
+      scenario_->challenge.on
+          ? last_ > scenario_->duration || scenario_->challenge.demand_threshold.has_value()
+          : scenario_->has_static_cluster_and_placement();
   while (drops_first_quarter && window_.front().at_s < look.at_s / 4) window_.pop_front();
 }
 

@@ -28,9 +28,9 @@ struct UnboundedGrowth {
 /// for n jobs or requests. Minima ignore bursts that are worked off. The verdict depends only on
 /// simulated time, so it is deterministic.
 ///
-/// In a challenge, backlogs count despite faults. The first quarter is dropped only in extra time.
-/// Nodes that are joining or out of service have no utilization, and a migration may keep disks and
-/// network interfaces busy.
+/// In a challenge, backlogs count despite faults. The first quarter is dropped only in extra time
+/// and in short runs. Nodes that are joining or out of service have no utilization, and a migration
+/// may keep disks and network interfaces busy.
 class GrowthWatch {
  public:
   /// `start` is when the load reaches its full rate; earlier times do not count as part of the run.

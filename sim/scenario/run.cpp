@@ -189,7 +189,7 @@ class ScenarioRun {
     StoppingRule* rule = options_.stopping_rule;
     while (simulation_.now() < end_) {
       simulate_until_next_look(end_);
-      if (challenge_->is_hopeless() || (rule != nullptr && rule->stops(progress())))
+      if (challenge_->ends_window() || (rule != nullptr && rule->stops(progress())))
         end_ = simulation_.now();
     }
   }
@@ -199,7 +199,7 @@ class ScenarioRun {
     simulation_.run_until(std::min(latest, now + challenge_->time_to_next_look(now - kStart)));
     RunProgress state = progress();
     challenge_->observe(state);
-    if (challenge_->is_overload_certain()) clients_.stop_open_loop();
+    if (challenge_->stops_load()) clients_.stop_open_loop();
     state.duration = std::max(state.duration, state.simulated);
     if (options_.progress) options_.progress(state);
   }

@@ -118,6 +118,10 @@ void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& serv
     own.without_streaming = later - std::fmax(own.max - own.without_streaming, 0);
     own.max = later;
   }
+  if (const std::optional<DemandEstimate> estimate = challenge.demand_estimate()) {
+    estimate->apply_to(served.demand);
+    served.is_overloaded = estimate->busiest().peak > kNearlySaturated;
+  }
   cap_at_capacity(served.demand);
   const ChallengeMetrics run = challenge.measured();
   const std::optional<Saturation>& overload = run.seen.overload;

@@ -12,6 +12,9 @@ inline constexpr const char* kAtPeakSetting = "/workload/at_peak";
 /// reads a file of rates.
 TimeScales time_scales_of(const Scenario& scenario);
 
+/// Whether the workload has an operation that takes seconds, such as a scan of all data.
+bool sends_batch_work(const Scenario& scenario);
+
 /// Whether a measurement of this length should hold the rate at its peak. Queues can absorb a
 /// shorter peak, and an autoscaler must see the rate rise.
 bool is_judged_at_peak(const Scenario& scenario, const VaryingRate& rate, Duration window);

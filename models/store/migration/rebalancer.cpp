@@ -149,6 +149,14 @@ bool Rebalancer::must_forward_write(const Key& key, Versions::Index record, Node
   return found;
 }
 
+std::vector<Key> Rebalancer::keys_for_plan() const {
+  constexpr std::size_t kReplicasPerNode = 4096;
+  constexpr std::size_t kMinKeys = 1u << 15;
+  const std::size_t keys =
+      kReplicasPerNode * table_.now.membership.members.size() / table_.config.replication.replicas;
+  return table_.keys.sampled_keys(std::clamp(keys, kMinKeys, kKeysCounted));
+}
+
 void Rebalancer::begin_migration(PlannedEpoch planned) {
   SHARDSIM_CHECK(!is_migrating() && flows_.empty(),
                  "a migration starts only after the previous one has ended");
@@ -156,7 +164,7 @@ void Rebalancer::begin_migration(PlannedEpoch planned) {
   next_ = std::move(planned.epoch);
   RebalanceOperation& log = log_.emplace_back(std::move(planned.log));
   log.start = simulation().now();
-  const std::vector<Key> keys = table_.keys.sampled_keys(kKeysCounted);
+  const std::vector<Key> keys = keys_for_plan();
   create_node_pair_flows(log, keys);
   add_written_records_to_migration();
   std::vector<SenderPart> parts = moved_parts(*table_.now.placement, *next_.placement, keys);

@@ -56,7 +56,8 @@ class NodeStreams;
 /// has a Rebalancer of its own, which no route consults.
 class Rebalancer {
  public:
-  /// Max keys sampled to find the (source, destination) data flows of a migration.
+  /// Max keys sampled to find the (source, destination) data flows of a migration; see
+  /// keys_for_plan().
   static constexpr std::size_t kKeysCounted = 1u << 18;
 
   Rebalancer(const TableView& table, Versions& versions, TableWork& work, std::uint64_t seed);
@@ -162,6 +163,8 @@ class Rebalancer {
   }
 
   bool placement_strategy_plans_moves() const { return config_.planner_kind().plan == nullptr; }
+  /// A sample with 4,096 replicas per node, so that a node's data has a standard error of 1.6%.
+  std::vector<Key> keys_for_plan() const;
   void create_node_pair_flows(RebalanceOperation& log, std::span<const Key> keys);
   void add_written_records_to_migration();
   Flow& find_or_add_flow(NodeId source, NodeId destination);

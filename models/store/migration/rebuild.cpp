@@ -45,7 +45,7 @@ std::unique_ptr<Rebalancer> Rebalancer::begin_rebuild(std::span<const NodeId> no
       parts.push_back({node, node, node, amount, part.before});
     });
   };
-  for_each_moved_key_range(before, after, table_.keys.sampled_keys(kKeysCounted), add_parts);
+  for_each_moved_key_range(before, after, keys_for_plan(), add_parts);
   double share = 0;
   for (const SenderPart& part : parts) {
     rebuild->find_or_add_flow(part.source, part.destination).share += part.amount / all_keys;

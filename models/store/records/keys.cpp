@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include <list>
 #include <mutex>
 
 namespace shardsim {
 
 namespace {
+
+constexpr double kMinSharedKeys = 1 << 15;
 
 /// The most recently used samples of all threads.
 class SharedKeySamples {
@@ -42,12 +45,24 @@ class SharedKeySamples {
 
 }  // namespace
 
+KeySample::Stride KeySample::stride_for(std::size_t max_keys) const {
+  const double all = count();
+  const double size = std::floor(std::min(all, static_cast<double>(max_keys)));
+  if (size < kMinSharedKeys || all <= static_cast<double>(max_keys)) return {all / size, size};
+  // The steps are 2% to 5% apart. They are no integers, which could fall in with a key pattern.
+  constexpr double kMantissas = 41;
+  int exponent = 0;
+  const double mantissa = std::frexp(all / size, &exponent);
+  const double step = std::ldexp((std::floor(mantissa * kMantissas) + 1.3) / kMantissas, exponent);
+  return {step, std::ceil(all / step)};
+}
+
 std::shared_ptr<const std::vector<Key>> KeySample::shared_initial_keys(double step,
                                                                        double sample_size) const {
-  constexpr double kMinSharedKeys = 1 << 16;
-  std::string identity = sample_size >= kMinSharedKeys ? identity_of_keys(keys_) : "";
-  if (identity.empty()) return nullptr;
   const double initial = keys_.count();
+  sample_size = std::ceil(std::min(sample_size, initial * copies_ / step));
+  std::string identity = 2 * sample_size >= kMinSharedKeys ? identity_of_keys(keys_) : "";
+  if (identity.empty()) return nullptr;
   identity += fmt::format("; {} {} {} {}", initial, step, sample_size, copies_);
   static SharedKeySamples samples;
   if (auto known = samples.find(identity)) return known;

@@ -83,11 +83,9 @@ class KeySample {
   /// `first_share` of those.
   template <class F>
   void for_each_key(std::size_t max_keys, F&& visit, double first_share = 1) const {
-    const double all = count();
-    const auto n = static_cast<std::uint64_t>(std::min(all, static_cast<double>(max_keys)));
-    const double step = all / static_cast<double>(n);
+    const auto [step, size] = stride_for(max_keys);
     const double initial = keys_.count();
-    const double end = first_share * static_cast<double>(n);
+    const double end = first_share * size;
     std::uint64_t i = 0;
     if (const auto shared = shared_initial_keys(step, end)) {
       for (const Key& key : *shared) visit(copy_of(key, i++));
@@ -128,6 +126,12 @@ class KeySample {
   SHARDSIM_ALIAS(std::vector<Key> take(std::size_t max_keys) const, sampled_keys(max_keys))
 
  private:
+  struct Stride {
+    double step{};
+    double size{};  ///< of the sample
+  };
+  /// A large sample has a round step, so that runs with slightly different inserts can share it.
+  Stride stride_for(std::size_t max_keys) const;
   /// The part of a large sample before the inserted keys, computed once for all runs with the same
   /// keys. May be null.
   std::shared_ptr<const std::vector<Key>> shared_initial_keys(double step,

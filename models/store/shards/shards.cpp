@@ -200,11 +200,9 @@ void Shards::add_sampled_bytes(const Epoch& epoch, double share, std::vector<dou
   const auto count = [&](const Key& key) {
     for (const NodeId node : placement->locate(key).replicas) replicas[node.index()] += 1;
   };
-  // A smaller sample suffices for composite keys, since records with one partition key are
-  // colocated.
-  const double max_keys = key_scheme_.is_composite_key()
-                              ? std::min(kMaxCountedKeys, kManyCopies / copies)
-                              : kMaxCountedKeys;
+  // The records of one owner have consecutive indices, so an evenly spaced sample counts a large
+  // partition key to within one stride.
+  const double max_keys = std::min(kMaxCountedKeys, kManyCopies / copies);
   keys_.for_each_key(
       static_cast<std::size_t>(max_keys),
       [&](const Key& key) {

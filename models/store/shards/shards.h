@@ -140,17 +140,18 @@ class Shards {
   bool has_closed_loop_clients() const { return setup_.closed_loop; }
 
   /// Whether a node's share of the hash space is an accurate enough estimate of its stored bytes:
-  /// when random variation of its replica count is below 0.5%, or there are too many keys to count.
+  /// when it has kManyCopies replicas, or there are too many keys to count.
   static bool can_estimate_storage_from_hash_ranges(double keys, double replicas_per_node) {
     return replicas_per_node > kManyCopies || keys > kMaxCountedKeys;
   }
-  static constexpr double kManyCopies = 1u << 16;
+  /// With this many replicas on a node, three standard errors of their count are 2%.
+  static constexpr double kManyCopies = 22'500;
   static constexpr double kMaxCountedKeys = 1u << 20;
 
   /// A deterministic sample of at most `max_keys` keys; all keys if the table is small.
   std::vector<Key> key_sample(std::size_t max_keys) const { return keys_.sampled_keys(max_keys); }
-  /// Bytes stored per node: from hash-space shares, or by counting all keys or a sample of up to a
-  /// million.
+  /// Bytes stored per node: from hash-space shares, or by counting a sample with kManyCopies
+  /// replicas per node and at most a million keys.
   std::vector<double> storage_bytes() const;
   /// The same after the migration, which must be running.
   std::vector<double> planned_storage_bytes() const;

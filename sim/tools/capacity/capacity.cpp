@@ -177,7 +177,7 @@ class CapacitySearch {
     return options_.rate ? "no size has headroom" : format_estimate(kMaxThroughput, result.limit);
   }
 
-  /// `minimum` is unset for an estimate.
+  /// `minimum` is unset with --quick.
   FoundSize size_cluster(std::size_t index, const std::optional<Bracket>& minimum,
                          TrialStore& trials, const RunOptions& options) {
     const SearchedDesign& design = designs_[index];
@@ -210,13 +210,12 @@ class CapacitySearch {
   }
 
   SearchGoal goal_with_headroom() const {
-    const bool is_estimate = has_challenges_ && is_quick_sizing(config_, options_);
     return {.headroom = config_.notes.headroom,
             .seeds = options_.seeds,
             .confirms = options_.confirms,
-            .accepts_short_runs = is_estimate,
+            .runs_all_in_full = !config_.notes.is_quick,
             // The placement does not change with the rate.
-            .trusts_harder_values = is_estimate || !options_.rate};
+            .trusts_harder_values = !options_.rate};
   }
 
   static double max_searched_nodes(const SearchedDesign& design) {
@@ -247,28 +246,35 @@ class CapacitySearch {
 
   SustainedLoad find_size_in_challenges(std::size_t index, TrialStore& trials,
                                         const RunOptions& options) {
+    std::optional<Bracket> minimum;
+    if (!config_.notes.is_quick) minimum = find_minimum_in_challenges(index, trials);
+    FoundSize found = size_cluster(index, minimum, trials, options);
+    SustainedLoad result = limit_in_challenges(
+        designs_[index], minimum ? *minimum : in_place_of_minimum(found), trials_[index]);
+    if (!minimum) result.limiting_challenge = found.sized.challenge;
+    result.sized = std::move(found.sized);
+    return result;
+  }
+
+  Bracket find_minimum_in_challenges(std::size_t index, TrialStore& trials) const {
     const SearchedDesign& design = designs_[index];
-    if (is_quick_sizing(config_, options_)) {
-      FoundSize estimate = size_cluster(index, {}, trials, options);
-      if (auto& failed = estimate.bracket.failed; failed && failed->passes())
-        failed->failure = estimate.sized.limit + " has too little headroom";
-      if (estimate.bracket.passed) estimate.bracket.failed.reset();
-      SustainedLoad result = limit_in_challenges(design, estimate.bracket, trials_[index]);
-      result.limiting_challenge = estimate.sized.challenge;
-      result.sized = std::move(estimate.sized);
-      return result;
-    }
     SearchAxis axis =
         count_axis(min_cluster_size(design, options_.spare), max_searched_nodes(design),
                    design.probe.nodes_per_shard(), options_.tolerance);
     axis.last_resort = design.probe.nodes();
     // A list of shards or classes may allow few other sizes.
     if (!trials_[index].is_valid_size(axis.first)) start_axis_at(axis, design.probe.nodes());
-    const Bracket minimum = find_limit(axis, {.seeds = options_.seeds},
-                                       first_tests(trials_[index].challenges().size()), trials);
-    SustainedLoad result = limit_in_challenges(design, minimum, trials_[index]);
-    result.sized = size_cluster(index, minimum, trials, options).sized;
-    return result;
+    return find_limit(axis, {.seeds = options_.seeds, .runs_all_in_full = false},
+                      first_tests(trials_[index].challenges().size()), trials);
+  }
+
+  /// Without a minimum, results repeat the size with headroom.
+  static Bracket in_place_of_minimum(const FoundSize& found) {
+    Bracket bracket = found.bracket;
+    if (bracket.failed && bracket.failed->passes())
+      bracket.failed->failure = found.sized.limit + " has too little headroom";
+    if (bracket.passed) bracket.failed.reset();
+    return bracket;
   }
 
   /// Each design takes one thread, from its first run to its answer.

@@ -17,7 +17,6 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/decision/scorecard.h"
 #include "sim/tools/scorecard/runs/cell_trial.h"
-#include "sim/tools/scorecard/runs/screening.h"
 
 namespace shardsim {
 
@@ -47,11 +46,10 @@ ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
   const Scenario first = config.scenario(point);
   configured_nodes_ = first.cluster.nodes;
   challenges_ = {first.challenge.name};
-  // Those that can end the search at once come early. A quick search keeps the config's order.
+  // Those that can end the search at once come early.
   std::vector<std::string> later;
   for (std::size_t i = 1; i < config.challenges.size(); ++i) {
-    const bool is_early =
-        is_quick_ || may_move_or_lose_data(config.scenario(point + i * config.replications));
+    const bool is_early = may_move_or_lose_data(config.scenario(point + i * config.replications));
     (is_early ? challenges_ : later).push_back(config.challenges[i]);
   }
   if (options.rate)
@@ -85,26 +83,12 @@ bool ChallengeTrials::is_valid_size(double nodes) const {
   }
 }
 
-LoadOutcome ChallengeTrials::simulate_trial(const ChallengeTrial& trial, std::uint32_t caches,
-                                            bool may_screen, const RunOptions& options) const {
-  ConfigFile config = config_at(trial, caches);
-  const Scenario full = config.scenario(0);
-  if (may_screen && shorten_for_screening(config, 0)) {
-    LoadOutcome outcome = run_cell_as_trial(config.scenario(0), trial.load, options);
-    outcome.is_screened =
-        is_quick_ ? does_screening_give_estimate(full, *outcome.metrics, config_.notes.headroom)
-                  : is_screening_conclusive(full, *outcome.metrics, 0);
-    if (outcome.is_screened) return outcome;
-  }
-  return run_cell_as_trial(full, trial.load, options);
-}
-
 LoadOutcome ChallengeTrials::run(const TrialRequest& request, std::uint32_t caches,
                                  const RunOptions& options) {
   ChallengeTrial trial{challenges_[request.test], request.seed, request.value};
   LoadOutcome outcome{.load = trial.load, .challenge = trial.challenge};
   try {
-    outcome = simulate_trial(trial, caches, request.may_screen, options);
+    outcome = run_cell_as_trial(config_at(trial, caches), request, options);
   } catch (const UsageError& e) {
     if (finished_.empty() && (!options_.rate || trial.load == configured_nodes_)) throw;
     outcome.is_skipped = request.test > 0 &&
@@ -121,7 +105,7 @@ LoadOutcome ChallengeTrials::run(const TrialRequest& request, std::uint32_t cach
   outcome.is_hopeless = !outcome.passes() && is_hopeless(outcome);
   trial.failure = outcome.failure;
   trial.utilization = outcome.utilization;
-  trial.is_screened = outcome.is_screened;
+  trial.is_screened = outcome.is_short();
   trial.relief = outcome.metrics->challenge()->relief;
   finished_.push_back(std::move(trial));
   harms_.emplace_back(outcome.metrics->numbers()).keep_only(flag_metrics());
@@ -146,9 +130,9 @@ MetricValues ChallengeTrials::harms_at(const LoadOutcome& passed) const {
   worst.keep_only(flag_metrics());
   const auto counts = [&](std::size_t i) {
     const ChallengeTrial& trial = finished_[i];
-    if (!is_quick_) return trial.load == passed.load && !trial.is_screened;
-    return trial.failure.empty() &&
-           (trial.load == passed.load || harms_[i].needs().has_headroom(config_.notes.headroom));
+    return trial.failure.empty() && !trial.is_screened &&
+           (trial.load == passed.load ||
+            (options_.rate && harms_[i].needs().has_headroom(config_.notes.headroom)));
   };
   for (const Harm& harm : harms()) {
     for (std::size_t i = 0; i < finished_.size(); ++i) {

@@ -14,7 +14,7 @@ namespace shardsim {
 
 inline constexpr const char* kCacheCountSetting = "/store/caches/count";
 
-/// Whether `capacity` only estimates the sizes with headroom, and seeks no bare minimum.
+/// Whether `capacity` confirms less of a size with headroom, and seeks no bare minimum.
 inline bool is_quick_sizing(const ConfigFile& config, const CapacityOptions& options) {
   return config.notes.is_quick && options.rate;
 }
@@ -38,19 +38,17 @@ class ChallengeTrials {
   /// at another rate, or at the configured size.
   LoadOutcome run(const TrialRequest& request, std::uint32_t caches, const RunOptions& options);
   const std::vector<ChallengeTrial>& finished() const { return finished_; }
-  /// The flag_metrics() of a passed run, with the worst harms of all runs at its load.
+  /// The flag_metrics() of a passed run, with the worst harms of all full runs that pass at its
+  /// load, or with headroom.
   MetricValues harms_at(const LoadOutcome& passed) const;
   ConfigFile config_at(const ChallengeTrial& trial, std::uint32_t caches) const;
 
  private:
   SweepValues settings_at(double load, std::uint32_t caches) const;
-  LoadOutcome simulate_trial(const ChallengeTrial& trial, std::uint32_t caches, bool may_screen,
-                             const RunOptions& options) const;
   bool is_hopeless(const LoadOutcome& failed) const;
 
   const ConfigFile& config_;
   const CapacityOptions& options_;
-  const bool is_quick_{is_quick_sizing(config_, options_)};
   std::function<void()> after_run_;
   Selection design_;
   std::uint32_t configured_nodes_{};

@@ -254,14 +254,12 @@ void ProblemFit::note_read_guarantees(const Point& point, const Scenario& scenar
 void ProblemFit::note_kind_of_challenge(const Point& point) {
   const auto challenge = std::ranges::find(challenges_, point.challenge, &NamedChallenge::name);
   if (challenge == challenges_.end()) return;
-  const auto is_timed_value = [](const auto& v) { return states_nonzero_time(v.second); };
   const auto is_stated_by_user = [&](const char* setting) {
     const JsonValue* time = value_at(point.config, setting);
     return time != nullptr && (!time->is_assumed || is_from_option(*time)) &&
            states_nonzero_time(*time);
   };
-  if (std::ranges::any_of(challenge->section, is_timed_value) ||
-      std::ranges::any_of(std::array{"/warmup", "/challenge/at", kTimeToAdapt, "/challenge/window"},
+  if (std::ranges::any_of(std::array{"/warmup", "/challenge/at", kTimeToAdapt, "/challenge/window"},
                           is_stated_by_user))
     config_.notes.with_own_times.insert(point.challenge);
   const JsonValue* events = find_swept_value(challenge->changes, "/events");

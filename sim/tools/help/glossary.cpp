@@ -162,7 +162,7 @@ std::span<const GlossaryEntry> glossary() {
       {{"growth limit"},
        "The multiple of the load at which a demand that more nodes do not lower, such as that of a "
        "hot key or of scatter-gathers, takes a design's headroom."},
-      {{"screened"}, "Whether a short run of --quick stands for a cell that is far from deciding."},
+      {{"screened"}, "Whether the cell is an estimate from a short run of --quick."},
       {{"remedies"}, "The candidate changes that `advise` tried, alone or combined."},
       {{"of the limit"}, "The measured value over the SLO's bound; the SLO is met up to 1."},
       {{"to change", "ops/s before", "refused before"},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
 #include <iterator>
 #include <map>
 #include <numeric>
@@ -33,7 +34,7 @@ class LimitFinder {
     for (const std::size_t id : tests) tests_.push_back({id});
     for (Test& test : tests_) {
       for (const LoadOutcome* trial : trials.known(test.id)) {
-        if (is_decided(*trial)) record(test, *trial);
+        if (can_bracket(*trial)) record(test, *trial);
       }
     }
   }
@@ -56,6 +57,7 @@ class LimitFinder {
     std::size_t id{};
     std::map<double, LoadOutcome> seen{};  ///< by pressure
     bool depends_on_seed{};                ///< a further seed has failed, so each run has them all
+    bool needs_full_runs{};                ///< a full run has contradicted a short one
     int runs{};
     double step{1.25};  ///< the ratio to the next easier value, if the demand cannot aim
   };
@@ -75,10 +77,23 @@ class LimitFinder {
     return position >= 0 && value_at(position) == trial.load ? position : -1;
   }
 
-  /// A short run is conclusive about passing, but not about the headroom.
-  bool is_decided(const LoadOutcome& trial) const {
-    return !trial.is_screened || goal_.accepts_short_runs || !trial.passes() ||
-           goal_.is_met_by(trial);
+  /// A failure rules out its value for good, while a pass is confirmed at the answer.
+  bool can_bracket(const LoadOutcome& trial) const {
+    return goal_.is_met_by(trial) || goal_.is_decided_by(trial);
+  }
+
+  /// What a trial must be at least: a short run that can bracket, one that decides, or a full run.
+  enum class Evidence : std::uint8_t { estimate, decided, full };
+  Evidence evidence_at_answer() const {
+    return goal_.runs_all_in_full ? Evidence::full : Evidence::decided;
+  }
+
+  const LoadOutcome& trial_of(const Test& test, double value, std::uint32_t seed, Evidence needed) {
+    const bool may_be_short = needed != Evidence::full && !test.needs_full_runs;
+    const LoadOutcome& trial = trials_.at({test.id, value, seed, may_be_short});
+    const bool suffices =
+        needed == Evidence::estimate ? can_bracket(trial) : goal_.is_decided_by(trial);
+    return suffices ? trial : trials_.at({test.id, value, seed});
   }
 
   bool record(Test& test, const LoadOutcome& trial) {
@@ -103,11 +118,17 @@ class LimitFinder {
     return highest;
   }
 
-  bool passes(Test& test, int position, bool may_screen) {
+  bool passes(Test& test, int position, Evidence needed) {
     const double value = value_at(position);
-    const LoadOutcome* trial = &trials_.at({test.id, value, 0, may_screen});
-    if (!is_decided(*trial)) trial = &trials_.at({test.id, value});
-    return record(test, *trial) && (!test.depends_on_seed || passes_further_seeds(test, value));
+    const bool was_expected = highest_pass(test) >= position;
+    const LoadOutcome& trial = trial_of(test, value, 0, needed);
+    if (was_expected && !goal_.is_met_by(trial)) {
+      test.needs_full_runs = true;
+      std::erase_if(test.seen, [this](const auto& entry) {
+        return entry.second.is_short() && goal_.is_met_by(entry.second);
+      });
+    }
+    return record(test, trial) && (!test.depends_on_seed || passes_further_seeds(test, value));
   }
 
   /// Under all stated seeds, or else in a SeedCheck. The first seed has passed.
@@ -115,7 +136,7 @@ class LimitFinder {
     LoadOutcome worst = test.seen.at(pressure_of(value));
     if (goal_.seeds == 1) worst = check_under_further_seeds(goal_, trials_, test.id, value).outcome;
     for (std::uint32_t seed = 1; seed < goal_.seeds && goal_.is_met_by(worst); ++seed) {
-      const LoadOutcome& trial = trials_.at({test.id, value, seed, goal_.accepts_short_runs});
+      const LoadOutcome& trial = trial_of(test, value, seed, evidence_at_answer());
       if (!goal_.is_met_by(trial) || goal_.usage_of(trial) > goal_.usage_of(worst)) worst = trial;
     }
     // What the first seed alone has shown no longer counts.
@@ -137,7 +158,8 @@ class LimitFinder {
     std::vector<Sample> samples;
     for (const auto& [pressure, trial] : test.seen) {
       if (!trial.invalid && !trial.is_skipped)
-        samples.push_back({pressure, std::max(goal_.usage_of(trial), kMinUsage), is_capped(trial)});
+        samples.push_back({pressure, std::max(goal_.usage_of(trial), kMinUsage),
+                           is_capped(trial) || (trial.passes() && trial.demand() > kSaturated)});
     }
     if (samples.empty()) return HUGE_VAL;
     std::ranges::stable_sort(samples, {}, [this](const Sample& s) {
@@ -247,15 +269,32 @@ class LimitFinder {
     return std::clamp(aim, low + 1, end_ - 1);
   }
 
+  /// Follows short runs to an easier position at which the test probably passes, so that an
+  /// undecided failure needs no full run. Returns `start` if they find none.
+  int probable_pass(const Test& test, int start) {
+    constexpr int kMaxSteps = 2;
+    constexpr double kMargin = 1.1;
+    int position = start;
+    for (int step = 0; step <= kMaxSteps; ++step) {
+      const LoadOutcome& trial = trials_.at({test.id, value_at(position), 0, true});
+      if (can_bracket(trial)) return position;
+      const double aim = pressure_at(position) / (kMargin * goal_.usage_of(trial));
+      position = std::min(position - 1, position_within(aim));
+      if (position < 0) break;
+    }
+    return start;
+  }
+
   bool pass_each_test_once() {
     int position = std::max(position_within(pressure_of(axis_.first)), 0);
     for (Test& test : tests_) {
       if (gives_up()) return false;
       if (!test.seen.empty()) continue;
-      position = std::min(position, end_ - 1);
-      while (!passes(test, position, true)) {
+      position = probable_pass(test, std::min(position, end_ - 1));
+      while (!passes(test, position, Evidence::estimate)) {
         if (gives_up()) return false;
         position = next_position(test);
+        if (position > 0 && highest_pass(test) < 0) position = probable_pass(test, position);
       }
     }
     return !gives_up();
@@ -266,7 +305,7 @@ class LimitFinder {
     constexpr double kFarLower = 1.5;
     while (!gives_up()) {
       if (highest_pass(*test) == end_ - 1) return true;
-      passes(*test, next_position(*test), goal_.accepts_short_runs);
+      passes(*test, next_position(*test), Evidence::estimate);
       Test* other = by_expected_limit().front();
       if (test != failed_ && kFarLower * expected_limit(*other) < expected_limit(*test))
         test = other;
@@ -279,8 +318,8 @@ class LimitFinder {
            std::any_of(test.seen.upper_bound(pressure_at(position)), test.seen.end(),
                        [this](const auto& entry) {
                          const LoadOutcome& trial = entry.second;
-                         return goal_.is_met_by(trial) && !trial.is_skipped &&
-                                !(trial.moves_data && axis_.is_capacity);
+                         return goal_.is_met_by(trial) && goal_.is_decided_by(trial) &&
+                                !trial.is_skipped && !(trial.moves_data && axis_.is_capacity);
                        });
   }
 
@@ -294,15 +333,23 @@ class LimitFinder {
              has_trusted_pass(*test, position);
     });
     for (Test* test : tested) {
-      if (!passes(*test, position, goal_.accepts_short_runs)) return test;
+      if (!passes(*test, position, evidence_at_answer())) return test;
     }
     const auto own_trial = [&](const Test* test) -> const LoadOutcome& {
-      return trials_.at({test->id, value, 0, goal_.accepts_short_runs});
+      return trials_.at({test->id, value, 0, !goal_.runs_all_in_full});
     };
-    Test* deciding = std::ranges::max(tested, {}, [&](const Test* test) {
-      return std::tuple{!own_trial(test).is_skipped, goal_.needs_confirmation(own_trial(test)),
-                        goal_.usage_of(test->seen.at(pressure_at(position)))};
-    });
+    const auto find_deciding = [&] {
+      return std::ranges::max(tested, {}, [&](const Test* test) {
+        return std::tuple{!own_trial(test).is_skipped, goal_.needs_confirmation(own_trial(test)),
+                          goal_.usage_of(test->seen.at(pressure_at(position)))};
+      });
+    };
+    const bool is_bracketed = bracket_.failed && position_of(*bracket_.failed) == end_;
+    if (is_bracketed && !passes(*failed_, position, Evidence::full)) return failed_;
+    Test* deciding = find_deciding();
+    for (; own_trial(deciding).is_short(); deciding = find_deciding()) {
+      if (!passes(*deciding, position, Evidence::full)) return deciding;
+    }
     const bool is_close = goal_.needs_confirmation(own_trial(deciding));
     for (Test* test : tested) {
       if ((goal_.seeds > 1 || (is_close && test == deciding)) &&
@@ -311,7 +358,6 @@ class LimitFinder {
     }
     if (goal_.seeds == 1 && (is_close || deciding->depends_on_seed))
       bracket_.check = check_under_further_seeds(goal_, trials_, deciding->id, value).check;
-    const bool is_bracketed = bracket_.failed && position_of(*bracket_.failed) == end_;
     bracket_.passed =
         own_trial(is_bracketed && !own_trial(failed_).is_skipped ? failed_ : deciding);
     bracket_.stop = is_bracketed && !bracket_.failed->invalid ? SearchStop::bracketed

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headroom.h"
 #include "sim/tools/values/metric_values.h"
 
@@ -26,13 +27,16 @@ struct LoadOutcome {
   bool is_hopeless{};       ///< it fails, and no easier value would help
   /// The fullest node's data over the space or the bound for it; 0 without one.
   double space_usage{};
-  bool is_screened{};  ///< see RunRecord
   ResourceNeeds needs{};
   double top_1_share{};
   double top_10_share{};  ///< of the requests
   bool moves_data{};      ///< so its outcome on one cluster size says little about a larger one
   bool is_skipped{};      ///< the cluster cannot face the challenge, so `run` leaves it out
 
+  /// A short run only estimates `failure` and `needs`; see SearchGoal::is_decided_by().
+  bool is_short() const {
+    return metrics && metrics->challenge() != nullptr && metrics->challenge()->short_run;
+  }
   bool passes() const { return failure.empty(); }
   double demand() const { return needs.highest().demand; }
 };

@@ -20,6 +20,12 @@ bool SearchGoal::is_met_by(const LoadOutcome& trial) const {
   return !headroom || demand_counted_by(*this, trial) <= 1 - *headroom;
 }
 
+bool SearchGoal::is_decided_by(const LoadOutcome& trial) const {
+  // The confidence interval is that of all resources together.
+  return !trial.is_short() || (trial.metrics->challenge()->decides(1 - headroom.value_or(0)) &&
+                               (only.empty() || trial.passes()));
+}
+
 double SearchGoal::usage_of(const LoadOutcome& trial) const {
   const double usage = demand_counted_by(*this, trial) / (1 - headroom.value_or(0));
   return only.empty() ? std::max(usage, trial.space_usage) : usage;

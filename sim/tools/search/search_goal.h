@@ -19,13 +19,16 @@ struct SearchGoal {
   std::uint32_t seeds{1};  ///< it must do so under each
   /// With one seed and a headroom, a close answer gets a SeedCheck in its deciding test.
   bool confirms{};
-  bool accepts_short_runs{};
+  /// Every test runs in full at the answer. Otherwise only those do that are undecided or decide.
+  bool runs_all_in_full{true};
   /// A test that has passed at a harder value need not run at the answer, unless it moves data.
   bool trusts_harder_values{};
   /// Returns true for a failure that no value of this axis can fix; may be empty.
   std::function<bool(const LoadOutcome&)> ends_search{};
 
   bool is_met_by(const LoadOutcome& trial) const;
+  /// False if a full run might contradict is_met_by() for a short one.
+  bool is_decided_by(const LoadOutcome& trial) const;
   /// The trial's demand or stored data, relative to what the goal allows.
   double usage_of(const LoadOutcome& trial) const;
   bool needs_confirmation(const LoadOutcome& passed) const;

@@ -56,17 +56,14 @@ void describe_size_limit(const LoadOutcome& failed, double headroom, SizedCluste
     sized.even_nodes = failed.load * *mean / (1 - headroom);
 }
 
-/// Those on this many nodes, under the stated seeds. A test that an estimate has not repeated there
-/// has its last trial on fewer.
+/// Those on this many nodes, under the stated seeds.
 SizeTrials trials_of_size(const SizingProblem& problem, const TrialStore& trials, double nodes) {
   SizeTrials all;
   for (std::size_t test = 0; test < problem.challenges.size(); ++test) {
     for (std::uint32_t seed = 0; seed < problem.goal.seeds; ++seed) {
-      const LoadOutcome* last = nullptr;
       for (const LoadOutcome* trial : trials.known(test, seed)) {
-        if (trial->load <= nodes && problem.goal.is_met_by(*trial)) last = trial;
+        if (trial->load == nodes && problem.goal.is_met_by(*trial)) all.push_back(trial);
       }
-      if (last != nullptr) all.push_back(last);
     }
   }
   return all;
@@ -160,7 +157,6 @@ void describe_size(const SizingProblem& problem, const Bracket& found, const Tri
   std::erase_if(passed, [](const LoadOutcome* trial) { return trial->metrics == nullptr; });
   estimate_nodes_by_resource(problem, passed, sized);
   count_machines(problem, passed, sized);
-  std::erase_if(passed, [&](const LoadOutcome* trial) { return trial->load != sized.nodes; });
   describe_data_and_moves(passed, sized);
 }
 

@@ -37,7 +37,7 @@ class ClusterSizer {
     SizedCluster sized{.nodes = nodes_of(found),
                        .zones = zones_,
                        .has_searched_caches = trials_ != &default_trials_,
-                       .is_estimate = goal_.accepts_short_runs};
+                       .is_estimate = !goal_.runs_all_in_full};
     describe_size(p_, found, *trials_, sized);
     sized.normal_nodes = normal_nodes(sized);
     return {sized, found};
@@ -74,7 +74,7 @@ class ClusterSizer {
     };
     TrialStore by_caches{[&](const TrialRequest& request) {
       LoadOutcome trial =
-          store_with(request.value).at({test, failed.load, request.seed, request.may_screen});
+          store_with(request.value).at({test, failed.load, request.seed, request.may_be_short});
       trial.load = request.value;
       return trial;
     }};

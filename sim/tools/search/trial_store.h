@@ -16,7 +16,7 @@ struct TrialRequest {
   std::size_t test{};  ///< the index of a challenge; 0 without any
   double value{};
   std::uint32_t seed{};  ///< the replication number
-  bool may_screen{};     ///< a conclusive short run suffices
+  bool may_be_short{};   ///< a short run suffices, if the test has one
 };
 
 /// The trials along one axis. Searches with different goals share it, so that no trial runs twice.

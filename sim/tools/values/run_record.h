@@ -58,7 +58,7 @@ struct RunRecord {
   /// For a run at a design's limit, whose errors depend on the search's tolerance: the error rate
   /// at low load. It stands in for the run's own where designs are flagged.
   std::optional<double> errors_at_low_load{};
-  bool is_screened{};  ///< a short run stands for the cell; see screening.h
+  bool is_screened{};  ///< a short run stands for the cell; see make_short_run()
 
   bool has_metrics() const { return status == RunStatus::ok || status == RunStatus::not_saved; }
 };

@@ -59,11 +59,11 @@ void find_limiting_challenge(ScoredDesign& design) {
   const std::vector<ScorecardCell>& cells = design.cells;
   auto limiting = std::ranges::find_if_not(cells, &ScorecardCell::holds);
   design.holds = limiting == cells.end();
-  // --quick drops a design at such a cell.
-  const auto tight =
-      std::ranges::find_if(cells, [](const auto& c) { return c.holds() && !c.has_headroom(); });
-  if (!design.holds && limiting->state == CellState::skipped && tight != cells.end())
-    limiting = tight;
+  if (!design.holds && limiting->state == CellState::undecided) {
+    limiting = std::ranges::max_element(cells, {}, [](const ScorecardCell& c) {
+      return std::tuple{!c.has_headroom() && c.is_headroom_decided(), !c.holds(), c.demand()};
+    });
+  }
   if (const auto failed = std::ranges::find(cells, CellState::fails, &ScorecardCell::state);
       failed != cells.end())
     limiting = failed;
@@ -139,6 +139,10 @@ std::size_t ProblemNotes::complexity_of(const Selection& point) const {
                                   by_simplicity.begin());
 }
 
+bool ScorecardCell::is_headroom_decided() const {
+  return run == nullptr || run->metrics.challenge()->decides(1 - wanted_headroom);
+}
+
 bool ScorecardCell::is_close() const {
   return is_applicable && has_headroom() &&
          is_close_to_threshold(demand(), wanted_headroom, top_10_share_of(run->metrics));
@@ -207,25 +211,27 @@ ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
             .reason = "its run has no result"};
   }
   const ChallengeVerdict& verdict = outcome->verdict;
-  ScorecardCell cell{.state = verdict.holds() ? CellState::holds : CellState::fails,
+  ScorecardCell cell{.state = verdict.holds()           ? CellState::holds
+                              : outcome->is_undecided() ? CellState::undecided
+                                                        : CellState::fails,
                      .run = &run,
                      .utilization = outcome->peak_utilization,
                      .resource = outcome->peak_resource,
                      .errors = outcome->errors,
-                     .errors_before = outcome->errors_before,
+                     .errors_before = outcome->short_run ? 0 : outcome->errors_before,
                      .loses_data = verdict.failure == DesignCheck::data_loss,
                      .brief_reason = verdict.holds() ? "" : verdict.cell,
                      .reason = verdict.reason,
                      .is_streaming = outcome->is_streaming,
                      .needs = run.metrics.needs(),
                      .wanted_headroom = headroom,
-                     .is_screened = run.is_screened,
+                     .is_screened = outcome->short_run.has_value(),
                      .relief = outcome->relief};
   if (!outcome->space.empty() && outcome->space_utilization > cell.utilization) {
     cell.utilization = outcome->space_utilization;
     cell.resource = outcome->space + "_space";
   }
-  cell.failed_seeds = cell.holds() ? 0 : 1;
+  cell.failed_seeds = cell.state == CellState::fails ? 1 : 0;
   return cell;
 }
 

@@ -47,7 +47,7 @@ struct ProblemNotes {
   bool large_keys_store_more{};
   bool is_quick{};
   std::optional<BreakingPoint> breaking_point{};
-  std::set<std::string> with_own_times{};     ///< the challenges whose phases have stated lengths
+  std::set<std::string> with_own_times{};     ///< the challenges whose phases the user has timed
   std::set<std::string> common_challenges{};  ///< the built-in ones with unchanged events
   std::optional<GrowthLimit> growth_limit{};
   bool is_rate_assumed{};  ///< by a built-in problem
@@ -64,8 +64,9 @@ struct ProblemNotes {
 struct ScorecardCell {
   /// Of several seeds, the last of these counts.
   enum class State : std::uint8_t {
-    skipped,  ///< not run, because the design fails under normal load, or by --quick
+    skipped,  ///< not run, because the design fails under normal load
     holds,
+    undecided,  ///< by a short run
     no_result,  ///< a run ended with an error
     fails
   };
@@ -99,6 +100,8 @@ struct ScorecardCell {
   bool has_headroom() const {
     return holds() && needs.has_headroom(wanted_headroom) && !check.is_refuted();
   }
+  /// False if a short run leaves open whether it has headroom.
+  bool is_headroom_decided() const;
   /// Whether it has headroom, but might lose it under another seed.
   bool is_close() const;
   /// Whether it fails, and needs more of a resource than the cluster has.

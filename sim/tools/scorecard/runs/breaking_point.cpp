@@ -10,6 +10,7 @@
 
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
+#include "sim/scenario/demand_estimator.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/runs/runner.h"
@@ -107,13 +108,21 @@ class BreakingPointSearch {
     return all;
   }
 
+  /// These searches take only a few runs, so a short one must be far cheaper to pay.
+  bool is_worth_a_short_run(std::size_t challenge) const {
+    constexpr double kMinSaving = 8;
+    return design_.cells[challenge].run->events >
+           kMinSaving * short_run_event_budget(config_.first->cluster);
+  }
+
   /// In the returned store, a test's index is that of a challenge in the scorecard.
   TrialStore trials_with(const Assignments& assignments) const {
-    return TrialStore{[this, assignments](const TrialRequest& request) -> LoadOutcome {
+    return TrialStore{[this, assignments](TrialRequest request) -> LoadOutcome {
+      request.may_be_short = request.may_be_short && is_worth_a_short_run(request.test);
       try {
         const CellOfConfig cell{design_.values, card_.challenges[request.test], request.seed};
-        return run_cell_as_trial(
-            config_of_cell(config_, cell, assignments(request.value)).scenario(0), request.value);
+        return run_cell_as_trial(config_of_cell(config_, cell, assignments(request.value)),
+                                 request);
       } catch (const UsageError& e) {  // such as a share above 100%
         return {.load = request.value, .failure = e.what(), .invalid = true};
       }

@@ -10,7 +10,7 @@
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/scorecard/decision/scorecard.h"
-#include "sim/tools/scorecard/runs/screening.h"
+#include "sim/tools/scorecard/runs/short_runs.h"
 
 namespace shardsim {
 
@@ -57,55 +57,47 @@ class ScorecardRuns {
   /// Drops each design at its first cell without headroom. Returns the first that has none and
   /// uses joining nodes, or else the first that has none; may be null.
   const Runs* find_recommended(const std::vector<Runs>& designs) {
-    // Normal load and the changes of the workload decide most often, so they run one by one.
-    std::vector<std::string> first{std::string{kNormalChallenge}};
-    for (const std::size_t run : designs[0]) {
-      if (!config_.points[run].has_events) append_unique(first, config_.points[run].challenge);
-    }
     const Runs* with_idle_nodes = nullptr;
     for (const Runs& own : designs) {
       if (!config_.baseline.empty() &&
           selection_matches_sweep_point(config_.baseline, design_of(own[0])))
         continue;
-      std::string stopper;
-      for (const std::string& challenge : first) {
-        if (stopper.empty())
-          stopper = first_challenge_without_headroom(in_challenge(own, challenge));
-      }
-      if (stopper.empty()) stopper = first_challenge_without_headroom(own);
-      if (stopper.empty()) stopper = confirm_candidate(own);
-      if (stopper.empty() && !leaves_new_nodes_idle(own)) return &own;
-      if (stopper.empty() && with_idle_nodes == nullptr) with_idle_nodes = &own;
-      if (stopper.empty() || stopper == kNormalChallenge) continue;
-      std::erase(first, stopper);
-      first.insert(first.begin() + 1, stopper);
+      if (!has_headroom(own)) continue;
+      if (!leaves_new_nodes_idle(own)) return &own;
+      if (with_idle_nodes == nullptr) with_idle_nodes = &own;
     }
-    if (with_idle_nodes != nullptr) return with_idle_nodes;
-    for (const Runs& own : designs) forget_short_runs(own);
-    return nullptr;
+    return with_idle_nodes;
   }
 
-  /// Executes `runs`, except those of `skipped` and of designs that fail under normal load.
-  std::vector<RunRecord> finish(const Runs& runs, std::set<Selection> skipped) {
-    Runs normal = in_challenge(runs, kNormalChallenge);
-    std::erase_if(normal, [&](std::size_t run) { return skipped.contains(design_of(run)); });
-    execute(normal);
-    for (const std::size_t run : normal) {
-      if (judge_challenge_run(records_[run]).state == ScorecardCell::State::fails)
-        skipped.insert(design_of(run));
+  /// Fills the table with short runs, and with full runs where a cell has none.
+  void estimate(const Runs& runs) {
+    for (const Runs& part : {in_challenge(runs, kNormalChallenge), runs}) {
+      const Runs wanted = without_designs_that_fail_normal(part);
+      execute_short(wanted);
+      execute(wanted);
     }
-    Runs further;
+  }
+
+  /// Where no design has headroom, the verdict compares all cells that have not failed.
+  void replace_estimates(const Runs& runs) {
+    for (const Runs& part : {in_challenge(runs, kNormalChallenge), runs}) {
+      Runs open = without_designs_that_fail_normal(part);
+      std::erase_if(open, [this](std::size_t run) { return !is_short(run) || fails(run); });
+      execute_points_of(config_, open);
+    }
+  }
+
+  /// Executes the missing `runs`, except those of designs that fail under normal load.
+  std::vector<RunRecord> finish(const Runs& runs) {
+    execute(in_challenge(runs, kNormalChallenge));
+    Runs further = without_designs_that_fail_normal(runs);
     for (const std::size_t run : runs) {
-      const Point& point = config_.points[run];
-      if (records_.contains(run)) continue;
-      if (!skipped.contains(design_of(run)) || is_selected_by_expectation(config_, point.values)) {
-        further.push_back(run);
-        continue;
-      }
-      records_[run] = {.point = point.values, .seed = point.seed};
+      if (records_.contains(run) || std::ranges::count(further, run) > 0) continue;
+      records_[run] = {.point = config_.points[run].values, .seed = config_.points[run].seed};
       if (store_.owner != nullptr && !config_.notes.is_quick)
         store_.owner->discard(result_name(config_, run));
     }
+    std::erase_if(further, [this](std::size_t run) { return records_.contains(run); });
     runner_.plan_runs(static_cast<double>(runner_.runs() + further.size()));
     execute(further);
     std::vector<RunRecord> all;
@@ -129,8 +121,28 @@ class ScorecardRuns {
     return runs;
   }
 
+  /// Keeps the runs that an expectation selects.
+  Runs without_designs_that_fail_normal(Runs runs) const {
+    std::set<Selection> failing;
+    for (const auto& [run, record] : records_) {
+      if (config_.points[run].challenge == kNormalChallenge && fails(run))
+        failing.insert(design_of(run));
+    }
+    std::erase_if(runs, [&](std::size_t run) {
+      return failing.contains(design_of(run)) &&
+             !is_selected_by_expectation(config_, config_.points[run].values);
+    });
+    return runs;
+  }
+
+  /// Executes those without a result.
+  void execute(Runs runs) {
+    std::erase_if(runs, [this](std::size_t run) { return records_.contains(run); });
+    execute_in_order(config_, runs);
+  }
+
   /// The cells that may equal an earlier one run last, so that they can reuse its result.
-  void execute(const Runs& runs) {
+  void execute_in_order(const ConfigFile& config, const Runs& runs) {
     std::set<std::pair<Selection, std::uint64_t>> seen;
     Runs first;
     Runs later;
@@ -138,81 +150,89 @@ class ScorecardRuns {
       Selection cell = config_.points[run].values;
       std::erase_if(cell, [](const auto& v) { return is_within(v.first, "/strengths"); });
       const bool is_new = seen.emplace(std::move(cell), config_.points[run].seed).second;
-      if (!records_.contains(run)) (is_new ? first : later).push_back(run);
+      (is_new ? first : later).push_back(run);
     }
-    execute_points_of(config_, first);
-    execute_points_of(config_, later);
+    execute_points_of(config, first);
+    execute_points_of(config, later);
   }
 
   void execute_points_of(const ConfigFile& config, const Runs& runs) {
     if (runs.empty()) return;
     std::vector<RunRecord> done = runner_.run(config, runs, store_);
-    for (std::size_t i = 0; i < runs.size(); ++i) records_[runs[i]] = std::move(done[i]);
-  }
-
-  /// Runs cells short, and discards results without headroom unless they are conclusive.
-  void screen(Runs runs) {
-    std::erase_if(runs, [this](std::size_t run) {
-      return records_.contains(run) ||
-             is_selected_by_expectation(config_, config_.points[run].values) ||
-             has_stored_result(config_, run, store_) || !shorten_for_screening(*shortened_, run) ||
-             (store_.read_only && !has_stored_result(*shortened_, run, store_));
-    });
-    execute_points_of(*shortened_, runs);
-    for (const std::size_t run : runs) {
-      records_[run].is_screened = true;
-      if (!cell_of(run).has_headroom() && !is_conclusive(run)) records_.erase(run);
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      done[i].is_screened = &config != &config_;
+      records_[runs[i]] = std::move(done[i]);
     }
   }
 
-  ScorecardCell cell_of(std::size_t run) const {
-    return judge_challenge_run(records_.at(run), config_.notes.headroom);
+  /// Leaves out the cells that have a full result, or that an expectation needs in full.
+  void execute_short(Runs runs) {
+    std::erase_if(runs, [this](std::size_t run) {
+      return records_.contains(run) ||
+             is_selected_by_expectation(config_, config_.points[run].values) ||
+             has_stored_result(config_, run, store_) || !make_short_run(*shortened_, run) ||
+             (store_.read_only && !has_stored_result(*shortened_, run, store_));
+    });
+    execute_in_order(*shortened_, runs);
   }
+
+  ScorecardCell cell_of(std::size_t run) const {
+    const auto record = records_.find(run);
+    return record == records_.end() ? ScorecardCell{}
+                                    : judge_challenge_run(record->second, config_.notes.headroom);
+  }
+  bool fails(std::size_t run) const { return cell_of(run).state == ScorecardCell::State::fails; }
+  bool is_short(std::size_t run) const { return cell_of(run).is_screened; }
 
   bool leaves_new_nodes_idle(const Runs& own) const {
     return std::ranges::any_of(
         own, [this](std::size_t run) { return cell_of(run).relief == JoinRelief::nothing; });
   }
 
-  bool is_conclusive(std::size_t run) const {
-    const RunRecord& record = records_.at(run);
-    return !record.is_screened || is_screening_conclusive(*config_.known_scenario(run),
-                                                          record.metrics, config_.notes.headroom);
+  /// Runs in full a design's missing and undecided cells and its worst cell, until one lacks
+  /// headroom. Normal load and the changes of the workload decide most often, so they run one by
+  /// one, and the challenge that has stopped the previous design comes early.
+  bool has_headroom(const Runs& own) {
+    for (const std::size_t run : own) {
+      if (!config_.points[run].has_events) append_unique(deciding_, config_.points[run].challenge);
+    }
+    std::string stopper = first_challenge_without_headroom(own);
+    for (std::size_t c = 0; stopper.empty() && c <= deciding_.size(); ++c) {
+      Runs open = c < deciding_.size() ? in_challenge(own, deciding_[c]) : own;
+      std::erase_if(open, [this](std::size_t run) {
+        return records_.contains(run) && cell_of(run).is_headroom_decided();
+      });
+      execute_in_order(config_, open);
+      stopper = first_challenge_without_headroom(own);
+    }
+    while (stopper.empty() && !estimates_of_worst_cell(own).empty()) {
+      execute_points_of(config_, estimates_of_worst_cell(own));
+      stopper = first_challenge_without_headroom(own);
+    }
+    if (!stopper.empty() && stopper != kNormalChallenge) {
+      std::erase(deciding_, stopper);
+      deciding_.insert(deciding_.begin() + 1, stopper);
+    }
+    return stopper.empty();
   }
 
-  void forget_short_runs(const Runs& runs) {
-    std::erase_if(records_, [&](const auto& entry) {
-      return entry.second.is_screened && std::ranges::binary_search(runs, entry.first);
-    });
-  }
-
-  /// Repeats in full a design's short runs that are near a threshold or in its worst cell.
-  /// Returns the challenge in which it proves to lack headroom, if any.
-  std::string confirm_candidate(const Runs& own) {
+  Runs estimates_of_worst_cell(const Runs& own) const {
     const auto load = [this](std::size_t run) {
       return config_.notes.inapplicable.contains(config_.points[run].values)
                  ? 0
                  : cell_of(run).demand();
     };
-    for (;;) {
-      const std::string& worst = config_.points[std::ranges::max(own, {}, load)].challenge;
-      Runs unconfirmed = own;
-      std::erase_if(unconfirmed, [&](std::size_t run) {
-        return !records_[run].is_screened ||
-               (is_conclusive(run) && config_.points[run].challenge != worst);
-      });
-      if (unconfirmed.empty()) return {};
-      execute_points_of(config_, unconfirmed);
-      if (std::string stopper = first_challenge_without_headroom(own); !stopper.empty())
-        return stopper;
-    }
+    Runs runs = in_challenge(own, config_.points[std::ranges::max(own, {}, load)].challenge);
+    std::erase_if(runs, [this](std::size_t run) { return !is_short(run); });
+    return runs;
   }
 
-  std::string first_challenge_without_headroom(const Runs& runs) {
-    if (shortened_) screen(runs);
-    execute(runs);
+  /// Of the cells that have run and are decided.
+  std::string first_challenge_without_headroom(const Runs& runs) const {
     for (const std::size_t run : runs) {
-      if (!cell_of(run).has_headroom()) return config_.points[run].challenge;
+      const ScorecardCell cell = cell_of(run);
+      if (records_.contains(run) && cell.is_headroom_decided() && !cell.has_headroom())
+        return config_.points[run].challenge;
     }
     return {};
   }
@@ -220,7 +240,8 @@ class ScorecardRuns {
   Runner& runner_;
   const ConfigFile& config_;
   const ResultStore& store_;
-  std::optional<ConfigFile> shortened_;  ///< with --quick; its screened points are short
+  std::optional<ConfigFile> shortened_;  ///< with --quick; some of its points are short runs
+  std::vector<std::string> deciding_{std::string{kNormalChallenge}};
   std::map<std::size_t, RunRecord> records_;
 };
 
@@ -230,26 +251,28 @@ std::vector<RunRecord> execute_challenge_runs(
     Runner& runner, const ConfigFile& config, std::span<const std::size_t> runs,
     const ResultStore& store, const std::function<void(const std::string&)>& so_far) {
   ScorecardRuns cells{runner, config, store};
-  std::set<Selection> skipped;
-  if ((config.notes.is_quick || so_far) && runs.size() == config.runs() && config.rank_by.empty()) {
-    if (config.notes.is_quick)
-      runner.plan_runs(kShareOfQuickRuns * static_cast<double>(runs.size()));
-    for (const auto& [conditions, designs] : cells.designs_by_scorecard()) {
-      if (designs.size() < 2) continue;
-      const ScorecardRuns::Runs* recommended = cells.find_recommended(designs);
-      if (recommended == nullptr) continue;
-      if (config.notes.is_quick) {
-        for (const ScorecardRuns::Runs& own : designs) skipped.insert(cells.design_of(own[0]));
-      } else {
-        so_far('"' + design_name(cells.design_of(recommended->front())) +
-               "\" is the simplest design with headroom" +
-               (cells.needs_confirmation(*recommended)
-                    ? " under this seed; the other cells and further seeds follow"
-                    : "; the other cells follow"));
-      }
+  const ScorecardRuns::Runs all{runs.begin(), runs.end()};
+  const bool is_quick = config.notes.is_quick;
+  if (!(is_quick || so_far) || runs.size() != config.runs() || !config.rank_by.empty())
+    return cells.finish(all);
+  if (is_quick) {
+    runner.plan_runs((1 + kShareOfQuickRuns) * static_cast<double>(runs.size()));
+    cells.estimate(all);
+  }
+  for (const auto& [conditions, designs] : cells.designs_by_scorecard()) {
+    if (!is_quick && designs.size() < 2) continue;
+    const ScorecardRuns::Runs* recommended = cells.find_recommended(designs);
+    if (is_quick && recommended == nullptr) {
+      for (const ScorecardRuns::Runs& own : designs) cells.replace_estimates(own);
+    } else if (!is_quick && recommended != nullptr) {
+      so_far('"' + design_name(cells.design_of(recommended->front())) +
+             "\" is the simplest design with headroom" +
+             (cells.needs_confirmation(*recommended)
+                  ? " under this seed; the other cells and further seeds follow"
+                  : "; the other cells follow"));
     }
   }
-  return cells.finish({runs.begin(), runs.end()}, std::move(skipped));
+  return cells.finish(all);
 }
 
 }  // namespace shardsim

@@ -11,14 +11,14 @@
 
 namespace shardsim {
 
-/// The typical share of a scorecard's cells that --quick runs.
+/// The typical share of a scorecard's time that --quick takes.
 inline constexpr double kShareOfQuickRuns = 0.4;
 
 /// Runner::run() for a config with challenges. The runs under normal load come first. If a design
 /// fails one of them, its other runs keep the status not_run, unless an expectation selects them.
 ///
 /// With `so_far`, which gets the recommendation early, the cells that decide it run before the
-/// others. With --quick, only those run, some as short runs, unless no design has headroom.
+/// others. With --quick, every cell is a short run first, and only those that decide run in full.
 ///
 /// A part of a shared sweep knows only its own runs, so it skips fewer. The owner of the folder
 /// removes those results, so that the files do not depend on how the sweep was divided.

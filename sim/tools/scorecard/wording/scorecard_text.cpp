@@ -154,6 +154,8 @@ std::string ScorecardText::title() const {
 std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped) return "-";
   const std::string mark = cell.is_screened ? "~" : "";
+  if (cell.state == ScorecardCell::State::undecided)
+    return "? " + demand_text(cell.demand(), cell.needs.bound);
   if (cell.is_overloaded()) return mark + load_demand_text(cell.needs);
   if (!cell.holds() || !cell.point) return mark + cell.brief_reason;
   if (!cell.is_applicable) return "n/a";
@@ -461,7 +463,7 @@ std::string cause_of_failure(ScorecardCell cell) {
 }
 
 std::string_view cell_state_name(ScorecardCell::State state) {
-  constexpr std::array kStates{"skipped", "holds", "no_result", "fails"};
+  constexpr std::array kStates{"skipped", "holds", "undecided", "no_result", "fails"};
   return kStates[static_cast<std::size_t>(state)];
 }
 

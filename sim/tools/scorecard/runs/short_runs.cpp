@@ -1,0 +1,75 @@
+#include "sim/tools/scorecard/runs/short_runs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "sim/config/quantities.h"
+#include "sim/scenario/time_scales.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The length of each phase that a short run passes over, such as the detection of a failure.
+constexpr Duration kInstant = std::chrono::milliseconds{1};
+
+void set_time(JsonValue& config, const std::string& setting, Duration time) {
+  set_value(config, setting, JsonValue::of_string(text_of(time)));
+}
+
+/// Compresses all that precedes the window of the `full` run.
+JsonValue config_inside_challenge(JsonValue config, const Scenario& full) {
+  set_time(config, "/challenge/at", kInstant);
+  set_time(config, "/challenge/adapt", 3 * kInstant);
+  if (full.has_node_failures()) set_time(config, "/cluster/failure_detection", kInstant);
+  for (std::size_t i = 0; i < full.events.size(); ++i) {
+    if (const EventConfig& event = full.events[i];
+        event.lasting && *event.lasting <= full.warmup - event.at)
+      set_time(config, fmt::format("/events/{}/for", i), kInstant);
+  }
+  for (const TimedChange& change : time_scales_of(full).changes) {
+    if (change.ramp > Duration{0} && change.ramp <= full.warmup - change.at)
+      set_time(config, change.ramp_setting, kInstant);
+  }
+  return config;
+}
+
+/// Whether the load or the cluster still changes in the window, which a short run would miss.
+bool changes_in_window(const Scenario& shortened, Duration full_length) {
+  const auto is_late = [&](Duration at, std::optional<Duration> lasts) {
+    return at > shortened.challenge.at || (lasts > kInstant && lasts < full_length);
+  };
+  const TimeScales scales = time_scales_of(shortened);
+  return scales.has_changing_rate() || scales.last_change() > shortened.warmup ||
+         !shortened.faults.empty() ||
+         std::ranges::any_of(scales.changes,
+                             [&](const TimedChange& c) { return is_late(c.at, c.lasts); }) ||
+         std::ranges::any_of(shortened.events,
+                             [&](const EventConfig& e) { return is_late(e.at, e.lasting); });
+}
+
+}  // namespace
+
+bool make_short_run(ConfigFile& config, std::size_t point) {
+  Point& cell = config.points[point];
+  if (cell.challenge.empty() || cell.closed_loop ||
+      config.notes.with_own_times.contains(cell.challenge))
+    return false;
+  const Scenario full = config.scenario(point);
+  if (!full.content_hash().empty()) return false;
+  JsonValue shortened = config_inside_challenge(cell.config, full);
+  set_value(shortened, "/challenge/demand_threshold",
+            JsonValue::of_number(fmt::format("{:g}", 1 - config.notes.headroom)));
+  const auto [scenario, report] =
+      read_scenario(shortened, config.file, config.folder, *config.registries);
+  if (!report.errors.empty() || changes_in_window(scenario, full.duration)) return false;
+  cell.config = std::move(shortened);
+  return true;
+}
+
+}  // namespace shardsim
