@@ -4,6 +4,7 @@
 /** @import { Part } from './plan_record.js' */
 /** @import { recordOf } from './record.js' */
 import { changeParts, limitParts, planTitle, rolesTable, statementsTable, todayParts, workByKind } from './plan_record.js';
+import { assumptionTables } from './record.js';
 import { failureTables, legendOf, measurementTables, scorecardTable } from './scorecard.js';
 
 /**
@@ -108,7 +109,7 @@ export function markdownOf(section, record, chartPaths) {
     record.legend,
     escaped(record.equal),
     ...record.charts.map(({ title }, i) => `![${escaped(title)}](${linkTarget(chartPaths[i])})`),
-    ...[...scorecards.flatMap(measurementTables), ...scorecards.flatMap(failureTables)].flatMap((own) => partBlocks({ title: own.caption, table: own })),
+    ...[...scorecards.flatMap(measurementTables), ...scorecards.flatMap(failureTables), ...assumptionTables(section)].flatMap((own) => partBlocks({ title: own.caption, table: own })),
     ...(sharding ? [...changeParts(sharding).flatMap(partBlocks), ...planBlocks(sharding, planTitle(section))] : []),
     ...limitParts(section).flatMap(partBlocks),
   ].filter((block) => typeof block === 'string' && block !== '');

@@ -51,10 +51,16 @@ function setupOf({ setup = {}, decision }) {
   return [
     { label: setup.of ? `Simulated (${setup.of})` : 'Simulated', text: setup.simulated },
     { label: 'Plan', text: setup.plan },
-    { label: 'Assumed', text: setup.assumed },
+    { label: 'Assumed', text: setup.assumptions ? '' : setup.assumed },
     { label: 'Failure', text: setup.failure },
     { label: 'Designs', text: decision?.legend?.join('; ') },
   ].flatMap(({ label, text }) => (text ? [{ label, text }] : []));
+}
+
+/** No table for a result of an earlier release, whose setup has them in one line. @param {Section} section @returns {Table[]} */
+export function assumptionTables({ setup = {} }) {
+  const rows = (setup.assumptions ?? []).map(({ topic, values }) => [topic, values.join(', ')]);
+  return rows.length > 0 ? [{ caption: 'Assumed', columns: [{ title: 'topic' }, { title: 'assumed values', long: true }], rows }] : [];
 }
 
 /**

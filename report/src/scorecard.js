@@ -12,6 +12,7 @@ import { numberOf } from './units.js';
 export const states = {
   holds: { sign: '✓', word: 'holds' },
   fails: { sign: '✗', word: 'fails' },
+  undecided: { sign: '?', word: 'undecided' },
   skipped: { sign: '', word: 'not run' },
   no_result: { sign: '', word: 'no result' },
 };
@@ -23,10 +24,22 @@ export const withConditions = (text, { title }) => (title ? `${text} (${title})`
 const sentence = (text) => text && `${text[0].toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
 
 /** @param {Scorecard} card */
-export const legendOf = ({ legend }) => `${sentence(legend)} A check mark means that the design holds, a cross that it fails, and a dash that it was not run.`;
+export function legendOf({ legend, designs }) {
+  const meanings = {
+    holds: 'a check mark means that the design holds',
+    fails: 'a cross means that it fails',
+    undecided: 'a question mark means that a short run could not decide',
+    skipped: 'a dash means that it was not run',
+  };
+  const used = Object.entries(meanings).filter(([state]) => designs.some(({ cells }) => cells.some((cell) => cell.state === state)));
+  return `${sentence(legend)} ${sentence(used.map(([, meaning]) => meaning).join('; '))}`.trim();
+}
+
+/** A challenge that does not apply to a design has no sign. @param {ScorecardCell} cell */
+const hasSign = ({ state, applicable = true }) => applicable || state !== 'holds';
 
 /** @param {ScorecardCell} cell */
-export const signedText = ({ state, text }) => `${states[state].sign} ${text}`.trim();
+export const signedText = (cell) => `${hasSign(cell) ? states[cell.state].sign : ''} ${cell.text}`.trim();
 
 /** What the verdict calls a design; empty for most. @param {Scorecard} card @param {ScoredDesign} design */
 export function roleOf({ result, recommended, closest }, { name }) {
@@ -81,7 +94,7 @@ export function measurementTables(card) {
 /** The full reason of each failed cell; no table if there is none. @param {Scorecard} card @returns {Table[]} */
 export function failureTables(card) {
   const rows = card.designs.flatMap(({ name, cells }) =>
-    cells.filter((c) => c.reason && c.state !== 'skipped').map((c) => [name, c.challenge, c.reason]),
+    cells.filter((c) => c.reason && c.state !== 'skipped' && c.state !== 'undecided').map((c) => [name, c.challenge, c.reason]),
   );
   const columns = [{ title: 'design' }, { title: 'challenge' }, { title: 'why it fails', long: true }];
   return rows.length > 0 ? [{ caption: withConditions('Failures', card), columns, rows }] : [];

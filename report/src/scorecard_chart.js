@@ -50,8 +50,9 @@ const textBlock = (lines, x, middle) =>
   lines.map(({ text, ...style }, i) => mark('text', { x, y: middle + 4 + lineHeight * (i - (lines.length - 1) / 2), ...style }, text));
 
 /** @param {ScorecardCell} cell @param {number} x @param {number} y of its center @param {Theme} theme */
-function signOf({ state }, x, y, theme) {
-  const d = state === 'holds' ? 'm-4 0l3 3l5 -7' : state === 'fails' ? 'm-3.5 -3.5l7 7m0 -7l-7 7' : '';
+function signOf({ state, applicable = true }, x, y, theme) {
+  if (state === 'undecided') return mark('text', { x, y: y + 4, 'text-anchor': 'middle' }, '?');
+  const d = state === 'holds' && applicable ? 'm-4 0l3 3l5 -7' : state === 'fails' ? 'm-3.5 -3.5l7 7m0 -7l-7 7' : '';
   return d && mark('path', { class: state, d: `M${x.toFixed(1)} ${y}${d}`, fill: 'none', stroke: theme.ink, 'stroke-width': 1.5 });
 }
 
@@ -119,7 +120,7 @@ function drawForPaper({ rows, columns, cellAt }, { width, theme, maxHeight = Inf
       const [cell, x] = [cellAt(r, c), left + step * (c + 0.5)];
       return [
         background(cell, { x: x - step / 2, y, width: step, height }, theme),
-        cell.state === 'fails' ? signOf(cell, x, middle, theme) : mark('text', { x, y: middle + 4, 'text-anchor': 'middle' }, briefText(cell)),
+        cell.state === 'fails' || cell.state === 'undecided' ? signOf(cell, x, middle, theme) : mark('text', { x, y: middle + 4, 'text-anchor': 'middle' }, briefText(cell)),
       ];
     });
     y += height;

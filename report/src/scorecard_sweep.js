@@ -1,5 +1,5 @@
 // @ts-check
-// Charts the scorecards of a sweep: each design's utilization in its worst challenge, over the swept value.
+// Charts the scorecards of a sweep: each design's demand in its worst challenge, over the swept value.
 /** @import { Figure, Scorecard, ScoredDesign, Section } from './types.js' */
 import { distinct } from './designs.js';
 import { sweepFigure } from './sweep_chart.js';
@@ -85,7 +85,7 @@ export function utilizationFigures(section) {
     id: `utilization by ${title}`,
     metric: 'utilization',
     x: { title, unit: '', ticks: ticks.map((text) => ({ text, at: positions?.[texts.indexOf(text)] })) },
-    y: { title: 'utilization', unit: '%', scale, threshold: 100 - headroom },
+    y: { title: 'demand', unit: '%', scale, threshold: 100 - headroom },
     series,
     panels,
     marks,
@@ -94,8 +94,8 @@ export function utilizationFigures(section) {
   return [
     {
       ...figure,
-      title: `Utilization${series.length === 1 ? ` of ${series[0]}` : ''} in the worst challenge, by ${title}`,
-      note: cards[0].quick ? 'With --quick, values beyond the gray line are lower bounds, and designs that were not run have no mark.' : '',
+      title: `Demand${series.length === 1 ? ` of ${series[0]}` : ''} in the worst challenge, by ${title}`,
+      note: cards[0].quick ? 'With --quick, most values are estimates, and an undecided design has no mark.' : '',
       reading: `Up to the gray line, the busiest resource has ${headroom}% headroom. A design at “fails” does not hold; that row is not to scale.`,
       isOverview: true,
       rows: cells.flatMap((own, i) =>

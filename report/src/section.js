@@ -2,7 +2,7 @@
 import { figureElement } from './drawing.js';
 import { element } from './element.js';
 import { aboutFigure, figuresOf } from './figures.js';
-import { recordOf, resultsTable } from './record.js';
+import { assumptionTables, recordOf, resultsTable } from './record.js';
 import { failureTables, measurementTables } from './scorecard.js';
 import { scorecardElement } from './scorecard_element.js';
 import { limitsElement, shardingElement, todayElement } from './sharding.js';
@@ -119,6 +119,7 @@ export function sectionElement(section, { heading, brief = false }) {
   const scorecards = all.filter((f) => f.isScorecard).map((f, i) => scorecardElement(section, cards[i], f));
   const measurements = cards.flatMap(measurementTables).flatMap(tableWithNote);
   const failures = cards.flatMap(failureTables).flatMap(tableWithNote);
+  const assumptions = assumptionTables(section).flatMap(tableWithNote);
   const figures = figureElements(all.filter((f) => !f.isScorecard), section);
   const opening = record.charts.filter((f) => !f.isScorecard).length;
   const [first, rest] = [figures.slice(0, opening), figures.slice(opening)];
@@ -132,6 +133,7 @@ export function sectionElement(section, { heading, brief = false }) {
   const details = [
     measurements.length > 0 && folded('Latency, imbalance, storage and moves', [], measurements),
     failures.length > 0 && folded('Why designs fail', [], failures),
+    assumptions.length > 0 && folded('Assumptions', [], assumptions),
     shardingElement(section),
     !brief && limitsElement(section),
     rest.length > 0 && (foldTitle ? folded(foldTitle, rest) : grid(rest)),

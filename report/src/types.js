@@ -32,7 +32,8 @@
 
 /**
  * See sim/tools/scorecard/wording/scorecard_text.h. Only a cell with a result has the optional members.
- * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'skipped' | 'no_result', text: string, reason: string,
+ * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'undecided' | 'skipped' | 'no_result', text: string, reason: string,
+ *   applicable?: boolean,
  *   point?: number, file?: string, seed?: number, seeds?: number, failed_seeds?: number, utilization?: number | null,
  *   resource?: string, errors?: number | null, errors_before?: number | null, demand?: number | null, values?: string }} ScorecardCell
  * @typedef {{ text: string, set?: string }} Strength
@@ -97,7 +98,7 @@
  * @property {string} answer
  * @property {{ passed: boolean, text: string }[]} expect
  * @property {{ setting: string, text: string, point?: Object<string, unknown> }[]} doubts
- * @property {{ of?: string, simulated?: string, assumed?: string, failure?: string, plan?: string }} [setup]
+ * @property {{ of?: string, simulated?: string, assumed?: string, assumptions?: { topic: string, values: string[] }[], failure?: string, plan?: string }} [setup]
  * @property {{ pointer: string, title: string }[]} settings
  * @property {Metric[]} metrics
  * @property {Point[]} points

@@ -56,6 +56,10 @@ std::string readable_bytes(double bytes) {
   return format_with_scaled_unit(bytes, 1024,
                                  std::array{" B", " KiB", " MiB", " GiB", " TiB", " PiB"});
 }
+std::string readable_size(double bytes, SizeUnits units) {
+  if (units == SizeUnits::binary || std::abs(bytes) < 1000) return readable_bytes(bytes);
+  return format_with_scaled_unit(bytes, 1000, std::array{" B", " kB", " MB", " GB", " TB", " PB"});
+}
 std::string readable_percent(double ratio) {
   return std::isfinite(ratio) ? format_three_significant_digits(ratio * 100) + "%"
                               : format_three_significant_digits(ratio);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "sim/engine/alias.h"
@@ -15,6 +16,9 @@ std::string format_with_thousands_separators(double value, double round_to_multi
 std::string readable_us(double microseconds);  ///< "840us", "1.24ms", "3.10s", "unbounded"
 std::string readable_count(double count);      ///< "950", "12.4k", "1.20M", "1.00G"
 std::string readable_bytes(double bytes);      ///< "512 B", "4.00 KiB", "1.50 GiB"
+enum class SizeUnits : std::uint8_t { binary, decimal };
+/// "2.65 TiB" or "2.91 TB".
+std::string readable_size(double bytes, SizeUnits units);
 std::string readable_percent(double ratio);    ///< "12.4%", "0.031%"
 std::string readable_ratio(double ratio);      ///< "1.27", "0.0910"
 std::string readable_seconds(double seconds);  ///< "0.4s", "12s", "3m 20s", "1h 05m"

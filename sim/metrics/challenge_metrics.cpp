@@ -177,6 +177,10 @@ bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double fro
     if (!operation.is_object() || !operation["least_fraction"].is_number() ||
         !operation["start_s"].is_number() || operation["least_fraction"] == 0)
       continue;
+    // An instant move stays open while writes are forwarded, which outlasts a short run.
+    if (metrics["challenge"].contains("short_run") && operation["planned_bytes"].is_number() &&
+        operation["moved_bytes"] >= 0.99 * operation["planned_bytes"].get<double>())
+      continue;
     const auto start_s = operation["start_s"].get<double>();
     const double end_s = operation["duration_s"].is_number()
                              ? start_s + operation["duration_s"].get<double>()

@@ -169,10 +169,12 @@ FailedChecks check_limits(const Observations& seen) {
       failed.push_back({.brief = "over limit",
                         .reason = fmt::format("it breaks a limit ({})", broken_limit_text(use))});
     } else {
-      failed.push_back(
-          {.brief = fmt::format("{} full", space),
-           .reason = fmt::format("a node stores {}, {:.0f}% of its {}", readable_bytes(use.value),
-                                 std::ceil(100 * use.usage()), space)});
+      const SizeUnits units =
+          std::fmod(use.limit, 1e6) == 0 ? SizeUnits::decimal : SizeUnits::binary;
+      failed.push_back({.brief = fmt::format("{} full", space),
+                        .reason = fmt::format("a node stores {}, {:.0f}% of its {}",
+                                              readable_size(use.value, units),
+                                              std::ceil(100 * use.usage()), space)});
     }
   }
   return failed;

@@ -45,14 +45,16 @@ Document warnings_document(std::span<const ConfigWarning> warnings) {
   return doc;
 }
 
-Document legend_document(const std::vector<std::string>& legend) {
+Document legend_document(const std::vector<std::string>& legend, Verbosity level) {
   if (legend.empty()) return {};
-  return Document{}.blank_line().chart([legend](const Terminal& terminal) {
-    std::string text = "Designs:\n";
-    for (const std::string& line : legend)
-      text += wrap_text(line, terminal.width, 4).substr(2) + "\n";
-    return text;
-  });
+  return Document{}.blank_line().chart(
+      [legend](const Terminal& terminal) {
+        std::string text = "Designs:\n";
+        for (const std::string& line : legend)
+          text += wrap_text(line, terminal.width, 4).substr(2) + "\n";
+        return text;
+      },
+      level);
 }
 
 Document caveats_document(const Assessment& assessment) {

@@ -18,7 +18,8 @@ namespace shardsim {
 Document warnings_document(std::span<const ConfigWarning> warnings);
 
 /// The lines of DesignNames::legend(), under a heading.
-Document legend_document(const std::vector<std::string>& legend);
+Document legend_document(const std::vector<std::string>& legend,
+                         Verbosity level = Verbosity::normal);
 
 /// The omissions, warnings, harms and broken limits, where no verdict has stated them.
 Document caveats_document(const Assessment& assessment);

@@ -125,7 +125,7 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
   if (std::ranges::any_of(kTimedMoves, [&](const TimedMove& move) {
         return std::ranges::count(decision.metrics, move.time) > 0;
       }))
-    decision.caveats.push_back(move_times_note(ranking));
+    decision.caveats.push_back(move_times_note(ranking, false));
   if (!options.without_tables)
     decision.scaling = scaling_table(ranking, scaling_of(ranking, names));
   decision.reason = reason_of_finding(ranking, names, finding, options);

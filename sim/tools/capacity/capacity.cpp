@@ -419,8 +419,8 @@ class CapacitySearch {
                                      ? s.limit() * s.found.demand.resources[ResourceKind::cpu].max_s
                                      : scale * run[kMaxUtilization];
       result.hottest_utilisation += std::min(utilization, 1.0) / n;
-      result.mean_utilisation += scale * run["/metrics/hotspot/node/mean"] / n;
-      result.live_utilization += scale * run[kMeanUtilization] / n;
+      result.mean_utilisation += std::min(scale * run["/metrics/hotspot/node/mean"], 1.0) / n;
+      result.live_utilization += std::min(scale * run[kMeanUtilization], 1.0) / n;
       bottleneck += run.needs().highest_load().demand / n;
       result.runs.push_back({.metrics = run, .errors_at_low_load = s.test.unavoidable.value_or(0)});
       result.runs.back().metrics.keep_only(flag_metrics());

@@ -36,13 +36,19 @@ class CapacityWriter {
     const SizingOutput sizing{config_, found_, options_};
     DataTable csv = make_results_table(true);
     if (options_.rate) sizing.append_columns_to(csv);
-    doc_.blank_line()
-        .table(options_.rate ? sizing.table() : make_results_table(false), TableIn::all_but_csv)
-        .table(std::move(csv), TableIn::csv);
+    doc_.blank_line().table(std::move(csv), TableIn::csv);
+    for (const TableIn format : {TableIn::terminal, TableIn::markup})
+      doc_.table(options_.rate ? sizing.table(format) : make_results_table(false), format);
     if (options_.rate) doc_.note(sizing.legend());
     doc_.note(format_counted_noun(options_.seeds, "seed") +
-              (any_limit || is_quick_sizing(config_, options_) ? describe_precision() : ""));
-    doc_.append(legend_document(names_.legend())).blank_line();
+                  (any_limit || is_quick_sizing(config_, options_) ? describe_precision() : ""),
+              has_challenges_ && options_.rate && options_.seeds == 1 ? Verbosity::verbose
+                                                                      : Verbosity::normal);
+    const bool has_names =
+        has_challenges_ && selected_value(found_.points[0].values, kPointName) != nullptr;
+    doc_.append(
+            legend_document(names_.legend(), has_names ? Verbosity::verbose : Verbosity::normal))
+        .blank_line();
     if (any_limit && !has_challenges_) write_best_design_details(found_.points[found_.best]);
     doc_.blank_line().append(warnings_document(found_.assessment->warnings));
     for (const SustainedLoad& c : found_.points) {
@@ -73,7 +79,7 @@ class CapacityWriter {
           "node gets too few requests");
     if (any_limit && has_challenges_ && !options_.rate) doc_.summary(rate_with_headroom_line());
     if (any_limit) write_verdict();
-    if (options_.rate) doc_.append(sizing.verdict());
+    if (options_.rate) doc_.append(sizing.verdict(std::move(harms_of_sizes_)));
     return std::move(doc_);
   }
 
@@ -95,7 +101,7 @@ class CapacityWriter {
                            : "; ± is a 95% confidence interval";
     }
     if (is_quick_sizing(config_, options_))
-      return "; sizes are estimates from short runs (--quick); `run` at a size confirms it";
+      return "; short runs decide most cells (--quick); `run` at a size confirms it";
     if (options_.rate)
       return fmt::format("; the search steps by {:g}% (--tolerance)", 100 * options_.tolerance);
     return fmt::format(
@@ -323,13 +329,22 @@ class CapacityWriter {
     }
   }
 
+  /// The harms of a size follow its recommendation.
+  void write_harm(const std::string& line) {
+    if (options_.rate) {
+      harms_of_sizes_.push_back(line);
+    } else {
+      doc_.summary(line);
+    }
+  }
+
   void write_verdict() {
     write_space_limits();
     const std::string title = options_.rate
                                   ? "cluster size"
                                   : max_throughput_column_title() + describe_survived_failure();
     if (!has_multiple_designs()) {
-      for (const std::string& line : harm_lines(ranking_, names_)) doc_.summary(line);
+      for (const std::string& line : harm_lines(ranking_, names_)) write_harm(line);
       if (!options_.rate)
         doc_.summary(capitalized(title) + ": " +
                      format_table_estimate(kMaxThroughput, found_.points[0].limit));
@@ -339,8 +354,11 @@ class CapacityWriter {
         if (has_challenges_ && line.kind == Kind::caveat) continue;  // "No result" says why
         // A trade-off would compare designs at different rates. The harms are listed instead, each
         // with the rate at which it was measured.
-        if (line.kind != Kind::trade_off && (line.kind != Kind::verdict || !options_.rate))
+        if (line.kind == Kind::harm) {
+          write_harm(line.text);
+        } else if (line.kind != Kind::trade_off && (line.kind != Kind::verdict || !options_.rate)) {
           doc_.summary(line.text);
+        }
       }
     }
     // Nodes alone would favor the designs that need further machines.
@@ -410,6 +428,7 @@ class CapacityWriter {
   const DesignNames names_{has_challenges_ ? DesignNames{ranking_}
                                            : DesignNames::released(ranking_)};
   Document doc_;
+  std::vector<std::string> harms_of_sizes_;
 };
 
 /// Describes the gain from more nodes: "7 to 8 nodes add little throughput over 6; 9 nodes add

@@ -14,6 +14,7 @@
 #include "sim/metrics/resource_kinds.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/point_challenges.h"
+#include "sim/tools/config/size_units.h"
 #include "sim/tools/scorecard/wording/verdict_limits.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/settings/schema_settings.h"
@@ -22,10 +23,10 @@ namespace shardsim {
 
 namespace {
 
-std::string fullest_node_line(const SizedCluster& sized) {
+std::string fullest_node_line(const SizedCluster& sized, SizeUnits units) {
   if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
   const double used = sized.resident.is_checked ? sized.disk_utilization : sized.space_utilization;
-  return fmt::format("The fullest node stores {}{}", readable_bytes(sized.fullest_node_bytes),
+  return fmt::format("Fullest node: {}{}", readable_size(sized.fullest_node_bytes, units),
                      std::isnan(used)
                          ? "; space was not checked (--set disk=4TB does)"
                          : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
@@ -39,10 +40,11 @@ std::string_view nodes_label_of(ResourceKind kind) {
 std::string nodes_by_resource_line(const SizedCluster& sized) {
   std::vector<std::string> needs;
   for (const auto& [kind, nodes] : sized.nodes_by_resource)
-    append_unique(needs, fmt::format("{} {}", nodes_label_of(kind), nodes));
+    append_unique(needs, fmt::format("{}{} for {}", nodes, needs.empty() ? " nodes" : "",
+                                     nodes_label_of(kind)));
   // At the smallest valid size, each would be that size.
   if (needs.empty() || sized.limit.empty()) return {};
-  return "Nodes by resource, estimated from demand: " + join_with_commas(needs);
+  return "By resource: about " + join_with_commas(needs);
 }
 
 std::string seeds_line(const SizedCluster& sized) {
@@ -101,16 +103,17 @@ std::string compaction_reserve_line(const SustainedLoad& design, const ClusterCo
                      format_cluster_size(nodes, design.nodes_per_shard), advice);
 }
 
-std::string resident_memory_line(const ResidentPeak& peak, const StorageConfig& storage) {
+std::string resident_memory_line(const ResidentPeak& peak, const StorageConfig& storage,
+                                 SizeUnits units) {
   if (!(peak.bytes > 0)) return {};
   const auto memory = static_cast<double>(storage.memory.count);
   const std::string need =
-      fmt::format("Memory: {} take {} per node", peak.subject, readable_bytes(peak.bytes));
-  if (peak.is_checked) return fmt::format("{}, of {}", need, readable_bytes(memory));
+      fmt::format("Memory: {} take {} per node", peak.subject, readable_size(peak.bytes, units));
+  if (peak.is_checked) return fmt::format("{}, of {}", need, readable_size(memory, units));
   if (memory >= peak.bytes) return {};
   return fmt::format(
       "{}, {}; sizing checks that if memory and {} are set", need,
-      memory > 0 ? "more than its " + readable_bytes(memory) : std::string{"unchecked"},
+      memory > 0 ? "more than its " + readable_size(memory, units) : std::string{"unchecked"},
       dotted_name(std::string{peak.setting}));
 }
 
@@ -205,17 +208,18 @@ std::vector<std::string> size_caveats(const ConfigFile& config, const SustainedL
   const auto scenario =
       config.known_scenario(static_cast<std::size_t>(point - config.points.begin()));
   const ClusterConfig& cluster = scenario->cluster;
-  std::vector<std::string> lines{nodes_by_resource_line(sized),
-                                 seeds_line(sized),
-                                 few_slots_line(design),
-                                 skipped_challenges_line(sized),
-                                 fullest_node_line(sized),
-                                 compaction_reserve_line(design, cluster),
-                                 resident_memory_line(sized.resident, cluster.node.storage),
-                                 disk_writes_line(sized, cluster.node.storage),
-                                 brief_large_key_line(config, design),
-                                 join_relief_line(design.relief()),
-                                 accuracy_line(sized, cluster, point->config)};
+  std::vector<std::string> lines{
+      nodes_by_resource_line(sized),
+      seeds_line(sized),
+      few_slots_line(design),
+      skipped_challenges_line(sized),
+      fullest_node_line(sized, size_units_of(config)),
+      compaction_reserve_line(design, cluster),
+      resident_memory_line(sized.resident, cluster.node.storage, size_units_of(config)),
+      disk_writes_line(sized, cluster.node.storage),
+      brief_large_key_line(config, design),
+      join_relief_line(design.relief()),
+      accuracy_line(sized, cluster, point->config)};
   lines.insert(lines.end() - 1, sized.move_times.begin(), sized.move_times.end());
   std::erase(lines, "");
   return lines;

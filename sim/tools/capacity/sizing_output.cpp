@@ -8,6 +8,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <tuple>
+#include <utility>
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
@@ -16,7 +17,9 @@
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/resolver.h"
+#include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/verdict_block.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/search/cluster_size.h"
@@ -99,7 +102,7 @@ ChallengeStrength SizingOutput::limiting_strength(const SustainedLoad& design) c
   return found == strengths.end() ? ChallengeStrength{} : found->second;
 }
 
-DataTable SizingOutput::table() const {
+DataTable SizingOutput::table(TableIn format) const {
   std::vector<const SustainedLoad*> designs;
   for (const SustainedLoad& design : found_.points) designs.push_back(&design);
   std::ranges::stable_sort(designs, {}, [](const SustainedLoad* d) {
@@ -128,6 +131,10 @@ DataTable SizingOutput::table() const {
   add_count("normal", &SizedCluster::normal_nodes);
   add("minimum", Align::right,
       [](const auto* d) { return machine_count_text(d->sized.is_estimate ? 0 : d->nodes); });
+  if (format == TableIn::terminal) {
+    add("demand", Align::right,
+        [](const auto* d) { return d->sized.nodes > 0 ? demand_text(d->sized.demand) : "-"; });
+  }
   add("limited by", Align::left, [](const auto* d) { return brief_size_limit_text(d->sized); });
   return table;
 }
@@ -135,10 +142,11 @@ DataTable SizingOutput::table() const {
 std::string SizingOutput::legend() const {
   const bool has_normal =
       std::ranges::any_of(found_.points, [](const auto& d) { return d.sized.normal_nodes > 0; });
-  return fmt::format(
-      "nodes: with {:g}% headroom (--set headroom), in even zones{}{}",
-      100 * config_.notes.headroom, has_normal ? "; normal: the same without the challenges" : "",
-      is_quick_sizing(config_, options_) ? "" : "; minimum: without headroom or even zones");
+  return fmt::format("nodes: with {:g}% headroom, in even zones{}{}", 100 * config_.notes.headroom,
+                     has_normal ? "; normal: without the challenges" : "",
+                     is_quick_sizing(config_, options_)
+                         ? ""
+                         : "; minimum: without headroom; demand: on the busiest resource");
 }
 
 nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const {
@@ -163,7 +171,8 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
           {"estimate", sized.is_estimate},
           {"peak_rate_per_s", json_of_number(sized.peak_rate)},
           {"nodes_by_resource", std::move(by_resource)},
-          {"seed_check", sized.check.seeds > 0 ? seed_check_json(sized.check) : nullptr}};
+          {"seed_check", sized.check.seeds > 0 ? seed_check_json(sized.check) : nullptr},
+          {"demand", if_sized(sized.demand)}};
 }
 
 void SizingOutput::append_columns_to(DataTable& csv) const {
@@ -209,7 +218,8 @@ std::string SizingOutput::what_would_help(const SustainedLoad& design) const {
   return fmt::format("{}", fmt::join(ways, ", or "));
 }
 
-/// Empty unless one key has more than twice a node's share of the requests.
+/// Empty unless one key has more than twice a node's share of the requests, and can explain half of
+/// the most loaded node's excess over the mean.
 std::string SizingOutput::hot_key_clause(const SustainedLoad& design) const {
   const SizedCluster& sized = design.sized;
   if (sized.hottest_key_share * sized.failing_nodes <= 2) return {};
@@ -219,6 +229,7 @@ std::string SizingOutput::hot_key_clause(const SustainedLoad& design) const {
                ? fmt::format(": one key stores too much ({})", skew_setting_of(config_))
                : ": one key stores too much";
   }
+  if (2 * sized.hottest_key_share * sized.failing_nodes < sized.imbalance - 1) return {};
   const ChallengeStrength strength = limiting_strength(design);
   return fmt::format(": one key has {} of the requests ({})",
                      format_percent(sized.hottest_key_share),
@@ -266,7 +277,7 @@ std::string SizingOutput::run_command(const SustainedLoad& design) const {
                         : "");
 }
 
-Document SizingOutput::verdict() const {
+Document SizingOutput::verdict(std::vector<std::string> harms) const {
   Document doc;
   std::vector<std::string> strengths;
   for (const SustainedLoad& design : found_.points) {
@@ -275,13 +286,16 @@ Document SizingOutput::verdict() const {
       append_unique(strengths, strength.text);
     doc.summary(no_size_line(design));
   }
-  if (!strengths.empty()) doc.summary("Strengths: " + join_with_commas(strengths));
+  std::vector<std::string> shared = std::move(harms);
+  if (!strengths.empty()) shared.push_back("Strengths: " + join_with_commas(strengths));
   for (const SustainedLoad& design : found_.points) {
     if (!design.sized.is_recommended) continue;
-    doc.blank_line().summary(recommendation(design));
-    for (const std::string& line : size_caveats(config_, design)) doc.summary(line);
+    doc.blank_line().title(recommendation(design), Verbosity::quiet);
+    for (const std::string& line : size_caveats(config_, design)) add_supporting_line(doc, line);
+    for (const std::string& line : std::exchange(shared, {})) add_supporting_line(doc, line);
     doc.verbatim(run_command(design));
   }
+  for (const std::string& line : shared) doc.summary(line);
   return doc;
 }
 

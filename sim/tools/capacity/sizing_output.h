@@ -15,11 +15,11 @@ class SizingOutput {
   SizingOutput(const ConfigFile& config, const Capacities& found, const CapacityOptions& options);
 
   /// The cheapest design comes first.
-  DataTable table() const;
+  DataTable table(TableIn format = TableIn::markup) const;
   std::string legend() const;
   /// `csv` has a row for each design, in the order of the config.
   void append_columns_to(DataTable& csv) const;
-  Document verdict() const;
+  Document verdict(std::vector<std::string> harms) const;
   nlohmann::ordered_json json_of(const SustainedLoad& design) const;
 
  private:

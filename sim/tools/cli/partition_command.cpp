@@ -319,7 +319,8 @@ int sweep_placement_study(const Session& session, const PartitionArguments& argu
   progress.clear();
   const Document doc = placement_sweep_document(config, results);
   // The table is the summary, so --quiet prints it too.
-  OutputFlags{.json = arguments.json}.print_document_or_json(session, doc, json);
+  OutputFlags{.json = arguments.json, .verbose = arguments.verbose}.print_document_or_json(
+      session, doc, json);
   if (arguments.out.empty()) return kGood;
   // The sweep reuses the stored results, and adds their index and summary.
   const std::string error =

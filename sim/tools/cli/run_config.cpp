@@ -19,6 +19,7 @@
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/size_units.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/own_files.h"
@@ -206,9 +207,9 @@ class ConfigRun {
       terminal_.out << text;
     } else if (arguments_.plan_format.empty() ||
                !advisor::export_plan(terminal_, config_, arguments_.plan_format)) {
-      RunDocumentOptions shown{
-          .utf8 = terminal_.utf8,
-          .misses_slo = !meets_slo(slo, {.values = {}, .runs = {runs.data()}})};
+      RunDocumentOptions shown{.utf8 = terminal_.utf8,
+                               .misses_slo = !meets_slo(slo, {.values = {}, .runs = {runs.data()}}),
+                               .size_units = size_units_of(config_)};
       if (!config_.points[0].closed_loop) shown.capacity = equivalent_capacity_command_line();
       if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
       Document doc = scenario_setup_summary(config_, runs[0].metrics);
@@ -297,6 +298,9 @@ class ConfigRun {
       where += fmt::format(" ({} of {} runs were cached; --fresh reruns them)", cached,
                            std::ssize(sweep.runs) - skipped);
     }
+    if (cached == 0 && sweep.error.empty() && !ranked.ranking.scorecards.empty() &&
+        verbosity_ == Verbosity::normal)
+      where += " (--verbose shows all assumptions and cells)";
     Document files = Document{}.verbatim(where);
     for (const std::string& line : earlier_results_lines(folder, sweep)) {
       files.verbatim(line);
@@ -455,16 +459,20 @@ class ConfigRun {
     cost_ = sweep_cost(config_, estimates, shape);
   }
 
-  /// The `capacity` command for the same config and settings, quoted for a shell.
+  /// The `capacity` command for the same config and settings, as the user has spelled them.
   std::string equivalent_capacity_command_line() {
     std::string command = "shardsim capacity " + quote_for_shell(arguments_.config);
-    for (const std::string& set : config_.set) {
-      const std::string setting = to_json_pointer(set.substr(0, set.find('=')));
-      if (setting != "/replications" && setting != "/rank_by" && setting != kQuickSelection &&
-          (setting != "/objective" || config_.first->challenge.on) &&
-          !is_within(setting, "/sweep/also"))
-        command += " " + option_for_override(set);
+    const auto is_only_for_run = [this](const std::string& assignment) {
+      const std::string setting = to_json_pointer(assignment.substr(0, assignment.find('=')));
+      return setting == "/replications" || setting == "/rank_by" || setting == kQuickSelection ||
+             ((setting == "/objective" || setting == "/slo") && !config_.first->challenge.on) ||
+             is_within(setting, "/sweep/also");
+    };
+    for (const std::string& set : arguments_.set) {
+      if (!is_only_for_run(set)) command += " " + option_for_override(set);
     }
+    for (const std::string& axis : arguments_.over) command += " --over " + quote_for_shell(axis);
+    if (arguments_.seed) command += " --seed " + quote_for_shell(*arguments_.seed);
     return command;
   }
 
@@ -504,7 +512,7 @@ class ConfigRun {
 int run_config(const Session& session, const RunArguments& given) {
   RunArguments a = given;
   if (a.quick && !a.rank_by.empty())
-    throw UsageError("--quick skips designs, so it can't be combined with --rank-by");
+    throw UsageError("--quick only estimates most cells, so it can't be combined with --rank-by");
   if (a.quick) a.set.push_back(fmt::format("{}=true", kQuickSelection));
   if (a.merge && (a.fresh || !a.shard.empty() || !a.csv.empty())) {
     throw UsageError(

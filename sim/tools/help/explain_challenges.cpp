@@ -7,6 +7,7 @@
 
 #include "sim/config/text.h"
 #include "sim/tools/config/program_files.h"
+#include "sim/tools/config/short_names.h"
 #include "sim/tools/scorecard/decision/challenge_strength.h"
 
 namespace shardsim {
@@ -19,19 +20,59 @@ JsonValue built_in_problem_of(const SystemKind& system) {
   return file == embedded_files().end() ? JsonValue::of_object() : parse_json(file->text, path);
 }
 
+/// The default of a challenge's strength, and what it means.
+struct DefaultStrength {
+  std::string assignment;  ///< "hot_reads=50%"
+  std::string meaning;     ///< "one key's reads add 50%"
+};
+
+DefaultStrength default_strength_of(const JsonValue& challenge, const JsonValue& problem) {
+  const JsonValue& declared = *challenge.find("strength");
+  const std::string setting = to_json_pointer(declared.find("of")->text);
+  const JsonValue& value =
+      *value_at(value_at(challenge, setting) != nullptr ? challenge : problem, setting);
+  const std::string text =
+      value.is_number() ? fmt::format("{:g}%", 100 * value.number()) : value.text;
+  std::string meaning = declared.find("means")->text;
+  return {declared.find("name")->text + "=" + text, meaning.replace(meaning.find("{}"), 2, text)};
+}
+
+/// "partition_by=device, salting": its main choices, without the settings of its mitigations.
+void add_choices_of(const JsonValue& design, std::vector<std::string>& choices) {
+  for (const auto& [name, value] : design.members) {
+    if (name == "mitigations") {
+      for (const JsonValue& one : value.elements)
+        choices.push_back(one.is_string() ? one.text : one.find("kind")->text);
+    } else if (name == "split") {
+      choices.push_back(name);
+    } else if (value.is_string() && name != "after") {
+      choices.push_back(name + "=" + value.text);
+    } else if (name != "caches") {
+      add_choices_of(value, choices);
+    }
+  }
+}
+
+/// The short names that apply to this system, after those that all systems share.
+std::string everyday_settings_of(const SystemKind& system) {
+  std::vector<std::string> names{"nodes",     "cores",   "memory",  "disk",          "node_rate",
+                                 "replicas",  "rate",    "zipf",    "largest.share", "value_size",
+                                 "data_size", "product", "headroom"};
+  for (const ShortSettingName& entry : short_setting_names()) {
+    if (is_within(entry.setting, fmt::format("/{}", system.name)))
+      append_unique(names, std::string{entry.name});
+  }
+  if (!system.has_settings) names.emplace_back("keys");
+  return join_with_commas(names);
+}
+
 Explanation explain_challenge(const std::string& name, JsonValue challenge,
                               const JsonValue& problem) {
   Explanation explanation{name, "challenge of ", "It has no strength."};
-  if (const JsonValue* declared = challenge.find("strength")) {
-    const std::string setting = to_json_pointer(declared->find("of")->text);
-    const JsonValue& value =
-        *value_at(value_at(challenge, setting) != nullptr ? challenge : problem, setting);
-    const std::string text =
-        value.is_number() ? fmt::format("{:g}%", 100 * value.number()) : value.text;
-    std::string meaning = declared->find("means")->text;
-    explanation.summary = fmt::format("By default, {}. That is its strength: --set {}={}",
-                                      meaning.replace(meaning.find("{}"), 2, text),
-                                      declared->find("name")->text, text);
+  if (challenge.find("strength") != nullptr) {
+    const DefaultStrength strength = default_strength_of(challenge, problem);
+    explanation.summary = fmt::format("By default, {}. That is its strength: --set {}",
+                                      strength.meaning, strength.assignment);
   }
   std::erase_if(challenge.members, [](const auto& member) { return member.first == "strength"; });
   explanation.theory = "It sets " + compact_json_text(challenge);
@@ -60,6 +101,32 @@ std::vector<Explanation> explain_challenges(const std::string& name, const Regis
     }
   }
   return found;
+}
+
+Document problem_overview(const SystemKind& system) {
+  const JsonValue problem = built_in_problem_of(system);
+  if (problem.find("designs") == nullptr || problem.find("challenges") == nullptr) return {};
+  Document doc;
+  doc.heading("Designs (--design)");
+  for (const auto& [name, design] : problem.find("designs")->members) {
+    std::vector<std::string> choices;
+    add_choices_of(design, choices);
+    doc.value(name, choices.empty() ? "the defaults" : join_with_commas(choices));
+  }
+  doc.heading("Challenges (--challenge)");
+  std::vector<std::string> others;
+  for (const auto& [name, challenge] : problem.find("challenges")->members) {
+    if (challenge.find("strength") == nullptr) {
+      others.push_back(name);
+      continue;
+    }
+    const DefaultStrength strength = default_strength_of(challenge, problem);
+    doc.value(name, fmt::format("{} ({})", strength.meaning, strength.assignment));
+  }
+  return doc.value("others", join_with_commas(others))
+      .heading("Everyday settings (--set NAME=VALUE, or --over NAME=A,B)")
+      .note(everyday_settings_of(system))
+      .heading("All operations, settings and metrics");
 }
 
 std::string describe_problem_of(const SystemKind& system) {

@@ -14,4 +14,7 @@ std::vector<Explanation> explain_challenges(const std::string& name, const Regis
 /// The designs and challenges of a system's built-in problem, as sentences; empty if it has none.
 std::string describe_problem_of(const SystemKind& system);
 
+/// One screen with the designs, challenges and everyday settings of its problem; may be empty.
+Document problem_overview(const SystemKind& system);
+
 }  // namespace shardsim

@@ -69,8 +69,8 @@ Document explain_document(std::span<const Explanation> explanations) {
   Document doc;
   for (const Explanation& e : explanations) {
     doc.text(e.alias_note).heading(fmt::format("{} ({})", e.name, e.kind));
-    doc.note(e.summary).note(e.theory).note(e.source.empty() ? "" : "Source: " + e.source);
-    doc.note(e.problem);
+    doc.note(e.summary).append(e.overview);
+    doc.note(e.theory).note(e.source.empty() ? "" : "Source: " + e.source);
     explain_operations(e.operations, doc);
     explain_settings(e, doc.blank_line());
     explain_metrics(e.metrics, doc.blank_line());

@@ -320,6 +320,7 @@ Explanation Explainer::explain_system(const SystemKind& system) const {
     if (scenario.name == system.name) e.scenarios.push_back(std::move(scenario));
   }
   e.problem = describe_problem_of(system);
+  e.overview = problem_overview(system);
   e.example = system.example;
   return e;
 }

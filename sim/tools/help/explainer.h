@@ -27,6 +27,7 @@ struct Explanation {
   std::vector<BuiltInScenario> scenarios{};
   std::string alias_note{};  ///< "cores is an alias of cluster.node.servers."; usually empty
   std::string problem{};     ///< see describe_problem_of()
+  Document overview{};       ///< see problem_overview()
 };
 
 /// Looks up names and terms, ignoring case, by one rule:

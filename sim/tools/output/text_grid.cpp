@@ -1,10 +1,12 @@
 #include "sim/tools/output/text_grid.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <numeric>
 #include <span>
 #include <sstream>
+#include <utility>
 
 namespace shardsim {
 
@@ -67,6 +69,20 @@ TextGrid with_narrow_texts(TextGrid grid) {
   return grid;
 }
 
+TextGrid with_marks_as_text(TextGrid grid, const Terminal& terminal) {
+  constexpr std::array kInks{Ink::plain, Ink::green, Ink::yellow, Ink::red, Ink::dim};
+  for (std::vector<GridCell>& row : grid) {
+    for (GridCell& cell : row) {
+      if (cell.mark == GridMark::none) continue;
+      const std::string prefix = std::string{symbol_of(cell.mark, terminal)} + " ";
+      cell.text.insert(0, prefix);
+      if (!cell.narrow_text.empty()) cell.narrow_text.insert(0, prefix);
+      cell.ink = kInks[static_cast<std::size_t>(std::exchange(cell.mark, GridMark::none))];
+    }
+  }
+  return grid;
+}
+
 std::string grid_row_text(std::span<const GridCell> row, bool is_heading, const GridLayout& layout,
                           const Terminal& terminal) {
   std::vector<std::vector<std::string>> cells;
@@ -81,8 +97,9 @@ std::string grid_row_text(std::span<const GridCell> row, bool is_heading, const 
     for (std::size_t c = 0; c < row.size(); ++c) {
       const std::string& part = cells[c][line];
       text.append(c == 0 ? layout.indent : layout.gap, ' ');
-      if (!part.empty()) text += with_text_style(terminal, row[c].ink, part);
-      text.append(layout.widths[c] - display_width(part), ' ');
+      const std::string padding(layout.widths[c] - display_width(part), ' ');
+      const std::string styled = part.empty() ? "" : with_text_style(terminal, row[c].ink, part);
+      text += c == 0 ? styled + padding : padding + styled;
     }
     text.erase(text.find_last_not_of(' ') + 1) += '\n';
   }
@@ -91,20 +108,19 @@ std::string grid_row_text(std::span<const GridCell> row, bool is_heading, const 
 
 }  // namespace
 
-std::string terminal_grid(const TextGrid& grid, const Terminal& terminal) {
+std::string_view symbol_of(GridMark mark, const Terminal& terminal) {
+  constexpr std::array kUnicode{"", "✓", "!", "✗", "?"};
+  constexpr std::array kAscii{"", "+", "!", "x", "?"};
+  return (terminal.utf8 ? kUnicode : kAscii)[static_cast<std::size_t>(mark)];
+}
+
+std::string terminal_grid(const TextGrid& marked, const Terminal& terminal) {
+  const TextGrid grid = with_marks_as_text(marked, terminal);
   TextGrid shown = grid;
   GridLayout layout;
   const auto fits = [&] { return fit_grid_columns(shown, terminal.width, layout); };
   if (!fits()) shown = with_narrow_texts(grid);
   if (!fits()) layout.indent = 0;
-  if (!fits()) layout.gap = 1;
-  if (!fits()) {  // line breaks now separate the words of a heading
-    for (GridCell& heading : shown[0]) {
-      for (auto comma = heading.text.find(", "); comma != std::string::npos;
-           comma = heading.text.find(", "))
-        heading.text.erase(comma, 1);
-    }
-  }
   if (!fits() && grid[0].size() > 2) {
     const std::ptrdiff_t middle = 1 + std::ssize(grid[0]) / 2;
     TextGrid first = grid;

@@ -19,6 +19,7 @@
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/assumed_costs.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/values/declared_traits.h"
 
@@ -54,25 +55,6 @@ std::vector<std::string> describe_terms_of_scorecard(const SetupSettings& setup)
            (setup.is_swept("/cluster/nodes") && setup.setting_as_text(setting) == "auto");
   });
   return terms;
-}
-
-/// " (get 190us, put 250us)" for a scorecard, whose verdict depends on the absolute times.
-std::string describe_default_service_times(const SetupSettings& setup,
-                                           const std::vector<std::string>& given) {
-  const ServiceConfig& service = setup.scenario().cluster.node.service;
-  std::vector<std::string> parts;
-  for (const auto& [name, time] : {std::pair{"coordinate", service.coordinate.mean()},
-                                   {"get", service.get.mean()},
-                                   {"put", service.put.mean()},
-                                   {"scan", service.scan.mean()},
-                                   {"scan_row", service.scan_row.mean()},
-                                   {"multi_put", service.multi_put.mean()},
-                                   {"read_kib", service.read_kib}}) {
-    if (time > Duration{0} && std::ranges::count(given, name) == 0)
-      parts.push_back(fmt::format("{} {}", name, text_of(time)));
-  }
-  return setup.config().challenges.empty() || parts.empty() ? ""
-                                                            : " (" + join_with_commas(parts) + ")";
 }
 
 const SettingTraits& traits_of_setup(const SetupSettings& setup) {
@@ -112,7 +94,8 @@ std::string describe_service_times(const SetupSettings& setup) {
   for (const ResolvedValue& v : setup.values()) {
     if (!is_within(v.pointer, "/cluster/node/service")) continue;
     any_default = any_default || v.origin == "default";
-    if (v.origin != "default") given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
+    if (v.origin != "default")
+      given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
   }
   if (!any_default) return {};
   const DatabaseProduct& product = *setup.scenario().cluster.product;
@@ -120,8 +103,7 @@ std::string describe_service_times(const SetupSettings& setup) {
                            setup.is_default("/cluster/node/database");
   return fmt::format(fmt::runtime(is_borrowed ? "service times borrowed from {}{}{}"
                                               : "default {} service times{}{}"),
-                     database, given.empty() ? "" : " except ", fmt::join(given, "/")) +
-         describe_default_service_times(setup, given);
+                     database, given.empty() ? "" : " except ", fmt::join(given, "/"));
 }
 
 std::vector<std::string> describe_servers_and_routers(const SetupSettings& setup,
@@ -178,15 +160,20 @@ bool has_distribution_from_shorthand(const SetupSettings& setup) {
          value_at(given, fmt::format("/settings{}", kSetting)) == nullptr;
 }
 
+/// " (hottest key 6.50%)"; empty for a share that loads no node.
+std::string describe_hottest_key(const SetupSettings& setup) {
+  constexpr double kMinShare = 0.001;
+  const double hottest = setup.is_swept("/workload/keys")
+                             ? NAN
+                             : setup.run()["/metrics/workload/top_1_share/expected"];
+  return hottest >= kMinShare ? fmt::format(" (hottest key {})", format_percent(hottest)) : "";
+}
+
 std::string describe_key_distribution(const SetupSettings& setup) {
   const std::string exponent = setup.setting_as_text("/workload/keys/distribution/zipf/exponent");
   const std::string kind =
       exponent.empty() ? setup.setting_as_text("/workload/keys/distribution") : "Zipf " + exponent;
-  const double hottest = setup.is_swept("/workload/keys")
-                             ? NAN
-                             : setup.run()["/metrics/workload/top_1_share/expected"];
-  return (kind == "hotspot" ? "two groups of equal" : kind) + " keys" +
-         (hottest > 0 ? fmt::format(" (hottest key {})", format_percent(hottest)) : "");
+  return (kind == "hotspot" ? "two groups of equal" : kind) + " keys" + describe_hottest_key(setup);
 }
 
 /// The contention model. Its absence is stated only where one key has a large share of the load.
@@ -201,146 +188,238 @@ std::string describe_contention(const SetupSettings& setup) {
   return has_hot_key && node.servers > 1 ? "no per-key contention" : "";
 }
 
+class AssumedDefaults {
+ public:
+  AssumedDefaults(const SetupSettings& setup, const MetricValues& run) : setup_(setup), run_(run) {}
+
+  std::vector<Assumption> list() && {
+    add_values_of_problem();
+    add_load_and_data();
+    add_costs();
+    add_hardware();
+    add_routing();
+    add_moves();
+    add_failures();
+    return std::move(all_);
+  }
+
+ private:
+  using enum Relevance;
+
+  void add(std::string_view setting, std::string text, Relevance relevance = likely) {
+    if (!text.empty()) all_.push_back({std::move(text), std::string{setting}, relevance});
+  }
+  void add_if_default(std::string_view setting, std::string text, Relevance relevance = likely) {
+    if (setup_.is_default(setting) && !setup_.is_supplied_workload(setting))
+      add(setting, std::move(text), relevance);
+  }
+  void add_value(std::string_view setting, const char* pattern, Relevance relevance = likely) {
+    add_if_default(setting, setup_.format_setting(setting, pattern), relevance);
+  }
+  void add_size(std::string_view setting) {
+    if (setup_.data_size_text() != setup_.key_count_text())
+      add_if_default(setting, setup_.key_count_text(), relevance_of_sizes());
+  }
+
+  /// The sizes of the data decide a run whose busiest resource is a disk or its space.
+  Relevance relevance_of_sizes() const {
+    const ResourceKind busiest = run_.needs().highest().resource;
+    return description_of(busiest).is_space() || busiest == ResourceKind::disk ? decisive
+                                                                               : possible;
+  }
+  /// A scorecard states the times of its moves and failovers where they matter.
+  Relevance relevance_of_events() const {
+    return setup_.scenario().challenge.on ? routine : likely;
+  }
+
+  /// `assignment` is "name=value".
+  void add_assignment(std::string assignment) {
+    const std::string name = assignment.substr(0, assignment.find('='));
+    std::string setting = to_json_pointer(full_setting_name(name, setup_.scenario().system().name));
+    if (name.starts_with("consistency")) setting = "/store";
+    Relevance relevance = routine;
+    if (name == "zipf") {
+      assignment += describe_hottest_key(setup_);
+      relevance = likely;
+    } else if (name == "value_size" || name == "retention" ||
+               is_within(setting, "/cluster/node/disk")) {
+      relevance = relevance_of_sizes();
+    } else if (name == "interval") {
+      relevance = possible;
+    }
+    add(setting, std::move(assignment), relevance);
+  }
+
+  void add_values_of_problem() {
+    const StatedValues& stated = setup_.stated();
+    for (const std::string& assignment : stated.assumed) {
+      // assumed_costs() has the service times.
+      if (!assignment.starts_with("service.")) add_assignment(assignment);
+    }
+    if (!stated.assumed.empty() && !stated.has_given_mix && setup_.shows_mix() &&
+        !setup_.is_default(kMixTarget))
+      add(kMixTarget, setup_.describe_operation_mix(), possible);
+    if (setup_.config().challenges.empty()) return;
+    for (std::string& term : describe_terms_of_scorecard(setup_)) add_assignment(std::move(term));
+    if (setup_.config().notes.large_keys_store_more && setup_.has_several_challenges() &&
+        value_at(setup_.config().points[0].config, "/workload/keys/distribution/hotspot") ==
+            nullptr)
+      add("/workload", "no lasting large key (largest)");
+  }
+
+  void add_load_and_data() {
+    const bool has_trace = setup_.replays_trace();
+    const bool has_table = setup_.has_schema() || setup_.find_setting("/table/rows") != nullptr;
+    if (has_table)
+      add_if_default("/product", "a generic Dynamo-style store (\"product\" names yours)",
+                     decisive);
+    if (!setup_.has_schema()) {
+      add_size("/table/rows");
+      add_value("/table/row_size", "{} rows", relevance_of_sizes());
+    }
+    if (!has_trace && !setup_.has_schema() && setup_.is_default("/workload/preset") &&
+        setup_.is_default("/workload/profile")) {
+      if (!has_table && !is_imported())
+        add_if_default("/workload/keys/distribution", describe_key_distribution(setup_));
+      if (has_distribution_from_shorthand(setup_))
+        add("/workload", describe_key_distribution(setup_));
+      add_if_default("/workload/mix", setup_.describe_operation_mix(), possible);
+    }
+    if (!has_trace && !has_table) {
+      add_size("/workload/keys/count");
+      add_value("/workload/value_size", "{} values", relevance_of_sizes());
+    }
+    const auto& system = setup_.scenario().system_part<StatedAssumptions>();
+    if (const Bytes overhead = setup_.scenario().cluster.node.storage.record_overhead;
+        overhead.count > 0 && !setup_.is_swept("/cluster/node/database"))
+      add_if_default("/cluster/node/record_overhead", text_of(overhead) + " of overhead per record",
+                     relevance_of_sizes());
+    const bool is_size_stated = setup_.setting_as_text("/workload/history/size") != "0B";
+    for (const AssumedSetting& assumed : system.settings_of_stored_size(is_size_stated))
+      add_value(assumed.pointer, assumed.wording, relevance_of_sizes());
+    if (const auto& resolution = setup_.config().resolution;
+        resolution && resolution->data_size_replicas > 0)
+      add("/workload",
+          fmt::format("data_size at RF {} (other RFs store the same records)",
+                      resolution->data_size_replicas),
+          decisive);
+    if (traits_of_setup(setup_).has_lists_per_key &&
+        setup_.setting_as_text("/workload/history/follows_skew") == "false")
+      add("/workload", "skew affects only the load, not the stored data");
+    if (is_any_swept(setup_, traits_of_setup(setup_).inputs_of_assumptions)) return;
+    const std::string keys = has_trace ? "" : setup_.setting_as_text("/workload/keys/count");
+    for (std::string& text : system.derived_assumptions(std::strtoull(keys.c_str(), nullptr, 10)))
+      add("/workload", std::move(text));
+  }
+
+  void add_costs() {
+    for (std::string& text : setup_.is_product_swept()
+                                 ? describe_each_product(setup_)
+                                 : describe_servers_and_routers(setup_, false))
+      add(kServiceTimesSetting, std::move(text), decisive);
+    const std::vector<Assumption> costs = assumed_costs(setup_, run_);
+    all_.insert(all_.end(), costs.begin(), costs.end());
+    add(kServiceTimesSetting, describe_deciding_costs(setup_), possible);
+  }
+
+  void add_hardware() {
+    add("/cluster", setup_.describe_topology(true), routine);
+    add("/cluster", describe_free_caches(setup_), decisive);
+    add_if_default("/cluster/node/contention", describe_contention(setup_));
+    add_if_default("/cluster/node/memory", "all data in memory", decisive);
+    if (setup_.scenario().cluster.node.storage.reads_from_disk()) {
+      for (const AssumedSetting& assumed :
+           setup_.scenario().system_part<StatedAssumptions>().settings_of_disk_reads())
+        add_value(assumed.pointer, assumed.wording);
+    }
+    if (has_limited_space(setup_.scenario().cluster)) {
+      add("/cluster", "no space for compaction or snapshots", decisive);
+    } else if (setup_.scenario().challenge.on) {
+      add("/cluster", "unlimited disks", decisive);
+    }
+  }
+
+  bool is_imported() const { return setup_.find_setting("/store/shards/file") != nullptr; }
+
+  void add_routing() {
+    if (setup_.setting_as_text("/store/replication/replicas") != "1") {
+      if (setup_.has_replica_sets()) {
+        add_value("/store/replication/read_quorum", "R={}");
+        add_value("/store/replication/write_quorum", "W={}");
+      }
+      if (setup_.setting_as_text("/store/replication/read_from") == "all")
+        add_if_default("/store/replication/read_from", "reads go to all replicas");
+    }
+    if (setup_.replays_trace() && !setup_.is_swept("/system") &&
+        !setup_.is_swept("/store/key_scheme") && !setup_.scenario().system_properties().key_hash &&
+        setup_.setting_as_text("/store/placement/strategy") != "range")
+      add("/store", "a random hash of partition keys");
+    if (setup_.setting_as_text("/store/subrequests") == "per_partition") {
+      add_value("/store/placement/slots", "{} partitions");
+      add_if_default("/store/subrequests", "one subrequest per partition");
+    }
+    if (!is_imported() && setup_.find_setting("/store/placement/epsilon") != nullptr)
+      add("/store", "epsilon bounds partitions per node, not requests as in HAProxy");
+  }
+
+  void add_moves() {
+    if (!(setup_.run()["/metrics/rebalance/count"] > 0) && !setup_.challenges_have_events()) return;
+    const Relevance relevance = relevance_of_events();
+    if (setup_.setting_as_text("/store/rebalance/on_join") == "stay")
+      add_if_default("/store/rebalance/on_join", "a join moves no data");
+    if (setup_.setting_as_text("/store/rebalance/receive_throttle") != "0B")
+      add_value("/store/rebalance/receive_throttle", "at most {}/s into a node", relevance);
+    if (setup_.setting_as_text("/store/rebalance/instant") == "true") {
+      add("/store/rebalance", "data moves at once and at no cost");
+    } else if (setup_.setting_as_text("/store/rebalance/batch") == "0") {
+      add_value("/store/rebalance/throttle", "rebalancing at {}/s per node", relevance);
+    } else {
+      add_value("/store/rebalance/batch", "rebalancing {} records per call", relevance);
+    }
+  }
+
+  void add_failures() {
+    const Relevance relevance = relevance_of_events();
+    const bool nodes_marked_down =
+        setup_.run()["/metrics/faults/suspected"] > 0 || setup_.challenges_have_events();
+    if (setup_.run()[kErrorRate] > 0 || nodes_marked_down) {
+      add_value("/clients/timeout", "{} timeout", relevance);
+      if (setup_.scenario().clients.batch_timeout)
+        add_value("/clients/batch_timeout", "{} for batch work", relevance);
+      add_value("/clients/retries", "up to {} retries", relevance);
+    }
+    if (setup_.is_swept("/cluster/node/database")) return;
+    // A shard list can set this default after the config has been read.
+    if (nodes_marked_down && !setup_.is_swept("/store/shards")) add_failure_detection(relevance);
+    if (setup_.run()["/metrics/replication/leaders/elections"] > 0) {
+      add_value("/store/replication/election_timeout_max", "elections within {}", relevance);
+      if (setup_.setting_as_text("/store/replication/lease") != "0s")
+        add_value("/store/replication/lease", "a lease of {}", relevance);
+    }
+  }
+
+  void add_failure_detection(Relevance relevance) {
+    constexpr const char* kSetting = "/cluster/failure_detection";
+    const Duration delay = failure_detection_delay(setup_.scenario().cluster);
+    if (setup_.scenario().cluster.detector == DetectorKind::timeout) {
+      add_if_default(kSetting, "failure detection in " + text_of(delay), relevance);
+    } else if (!is_any_swept(setup_, {"/cluster/detector", "/cluster/phi", "/cluster/heartbeat",
+                                      "/cluster/network/loss"})) {
+      add(kSetting,
+          fmt::format("failure detection in {} (phi accrual)", readable_us(microseconds(delay))),
+          relevance);
+    }
+  }
+
+  const SetupSettings& setup_;
+  const MetricValues& run_;
+  std::vector<Assumption> all_;
+};
+
 }  // namespace
 
-std::string describe_assumed_defaults(const SetupSettings& setup) {
-  std::vector<std::string> parts = setup.stated().assumed;
-  if (!parts.empty() && !setup.stated().has_given_mix && setup.shows_mix() &&
-      !setup.is_default(kMixTarget))
-    parts.push_back(setup.describe_operation_mix());
-  const auto add = [&](std::string_view setting, const std::string& text) {
-    if (setup.is_default(setting) && !setup.is_supplied_workload(setting) && !text.empty())
-      parts.push_back(text);
-  };
-  const auto add_value = [&](std::string_view setting, const char* pattern) {
-    add(setting, setup.format_setting(setting, pattern));
-  };
-  const auto add_size = [&](std::string_view setting) {
-    if (setup.data_size_text() != setup.key_count_text()) add(setting, setup.key_count_text());
-  };
-  const bool has_trace = setup.replays_trace();
-  const bool imported = setup.find_setting("/store/shards/file") != nullptr;
-  const bool has_table = setup.has_schema() || setup.find_setting("/table/rows") != nullptr;
-  if (has_table) add("/product", "a generic Dynamo-style store (\"product\" names yours)");
-  if (!setup.has_schema()) {
-    add_size("/table/rows");
-    add_value("/table/row_size", "{} rows");
-  }
-  if (!has_trace && !setup.has_schema() && setup.is_default("/workload/preset") &&
-      setup.is_default("/workload/profile")) {
-    if (!has_table && !imported)
-      add("/workload/keys/distribution", describe_key_distribution(setup));
-    if (has_distribution_from_shorthand(setup)) parts.push_back(describe_key_distribution(setup));
-    add("/workload/mix", setup.describe_operation_mix());
-  }
-  if (!has_trace && !has_table) {
-    add_size("/workload/keys/count");
-    add_value("/workload/value_size", "{} values");
-  }
-  if (const Bytes overhead = setup.scenario().cluster.node.storage.record_overhead;
-      overhead.count > 0 && !setup.is_swept("/cluster/node/database"))
-    add("/cluster/node/record_overhead", text_of(overhead) + " of overhead per record");
-  const bool is_size_stated = setup.setting_as_text("/workload/history/size") != "0B";
-  for (const AssumedSetting& assumed :
-       setup.scenario().system_part<StatedAssumptions>().settings_of_stored_size(is_size_stated))
-    add_value(assumed.pointer, assumed.wording);
-  if (const auto& resolution = setup.config().resolution;
-      resolution && resolution->data_size_replicas > 0)
-    parts.push_back(fmt::format("data_size at RF {} (other RFs store the same records)",
-                                resolution->data_size_replicas));
-  if (traits_of_setup(setup).has_lists_per_key &&
-      setup.setting_as_text("/workload/history/follows_skew") == "false")
-    parts.emplace_back("skew affects only the load, not the stored data");
-  if (!is_any_swept(setup, traits_of_setup(setup).inputs_of_assumptions)) {
-    const bool has_key_count = !has_trace && !setup.is_swept("/workload/keys/count");
-    std::ranges::move(
-        setup.scenario().system_part<StatedAssumptions>().derived_assumptions(
-            has_key_count
-                ? std::strtoull(setup.setting_as_text("/workload/keys/count").c_str(), nullptr, 10)
-                : 0),
-        std::back_inserter(parts));
-  }
-  if (!setup.config().challenges.empty())
-    std::ranges::move(describe_terms_of_scorecard(setup), std::back_inserter(parts));
-  if (const std::string costs = describe_deciding_costs(setup); !costs.empty())
-    parts.push_back(costs);
-  std::ranges::move(setup.is_product_swept() ? describe_each_product(setup)
-                                             : describe_servers_and_routers(setup, false),
-                    std::back_inserter(parts));
-  if (const std::string topology = setup.describe_topology(true); !topology.empty())
-    parts.push_back(topology);
-  if (const std::string caches = describe_free_caches(setup); !caches.empty())
-    parts.push_back(caches);
-  add("/cluster/node/contention", describe_contention(setup));
-  add("/cluster/node/memory", "all data in memory");
-  if (setup.scenario().cluster.node.storage.reads_from_disk()) {
-    for (const AssumedSetting& assumed :
-         setup.scenario().system_part<StatedAssumptions>().settings_of_disk_reads())
-      add_value(assumed.pointer, assumed.wording);
-  }
-  if (has_limited_space(setup.scenario().cluster)) {
-    parts.emplace_back("no space for compaction or snapshots");
-  } else if (setup.scenario().challenge.on) {
-    parts.emplace_back("unlimited disks");
-  }
-  if (setup.setting_as_text("/store/replication/replicas") != "1") {
-    if (setup.has_replica_sets()) {
-      add_value("/store/replication/read_quorum", "R={}");
-      add_value("/store/replication/write_quorum", "W={}");
-    }
-    if (setup.setting_as_text("/store/replication/read_from") == "all")
-      add("/store/replication/read_from", "reads go to all replicas");
-  }
-  if (has_trace && !setup.is_swept("/system") && !setup.is_swept("/store/key_scheme") &&
-      !setup.scenario().system_properties().key_hash &&
-      setup.setting_as_text("/store/placement/strategy") != "range")
-    parts.emplace_back("a random hash of partition keys");
-  if (setup.setting_as_text("/store/subrequests") == "per_partition") {
-    add_value("/store/placement/slots", "{} partitions");
-    add("/store/subrequests", "one subrequest per partition");
-  }
-  if (!imported && setup.find_setting("/store/placement/epsilon") != nullptr)
-    parts.emplace_back("epsilon bounds partitions per node, not requests as in HAProxy");
-  if (setup.run()["/metrics/rebalance/count"] > 0 || setup.challenges_have_events()) {
-    if (setup.setting_as_text("/store/rebalance/on_join") == "stay")
-      add("/store/rebalance/on_join", "a join moves no data");
-    if (setup.setting_as_text("/store/rebalance/receive_throttle") != "0B")
-      add_value("/store/rebalance/receive_throttle", "at most {}/s into a node");
-    if (setup.setting_as_text("/store/rebalance/instant") == "true") {
-      parts.emplace_back("data moves at once and at no cost");
-    } else if (setup.setting_as_text("/store/rebalance/batch") == "0") {
-      add_value("/store/rebalance/throttle", "rebalancing at {}/s per node");
-    } else {
-      add_value("/store/rebalance/batch", "rebalancing {} records per call");
-    }
-  }
-  const bool nodes_marked_down =
-      setup.run()["/metrics/faults/suspected"] > 0 || setup.challenges_have_events();
-  if (setup.run()[kErrorRate] > 0 || nodes_marked_down) {
-    add_value("/clients/timeout", "{} timeout");
-    if (setup.scenario().clients.batch_timeout)
-      add_value("/clients/batch_timeout", "{} for batch work");
-    add_value("/clients/retries", "up to {} retries");
-  }
-  // A shard list can set this default after the config has been read.
-  if (nodes_marked_down && !setup.is_swept("/cluster/node/database") &&
-      !setup.is_swept("/store/shards")) {
-    const Duration delay = failure_detection_delay(setup.scenario().cluster);
-    if (setup.scenario().cluster.detector == DetectorKind::timeout) {
-      add("/cluster/failure_detection", "failure detection in " + text_of(delay));
-    } else if (!setup.is_swept("/cluster/detector") && !setup.is_swept("/cluster/phi") &&
-               !setup.is_swept("/cluster/heartbeat") && !setup.is_swept("/cluster/network/loss")) {
-      parts.push_back(
-          fmt::format("failure detection in {} (phi accrual)", readable_us(microseconds(delay))));
-    }
-  }
-  if (setup.run()["/metrics/replication/leaders/elections"] > 0 &&
-      !setup.is_swept("/cluster/node/database")) {
-    add_value("/store/replication/election_timeout_max", "elections within {}");
-    if (setup.setting_as_text("/store/replication/lease") != "0s")
-      add_value("/store/replication/lease", "a lease of {}");
-  }
-  return join_with_commas(parts);
+std::vector<Assumption> assumed_defaults(const SetupSettings& setup, const MetricValues& run) {
+  return AssumedDefaults{setup, run}.list();
 }
 
 }  // namespace shardsim

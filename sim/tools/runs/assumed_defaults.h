@@ -1,12 +1,13 @@
 #pragma once
 
-#include <string>
+#include <vector>
 
+#include "sim/tools/runs/assumptions.h"
 #include "sim/tools/runs/setup_settings.h"
 
 namespace shardsim {
 
-/// The text of the line `Assumed:`: the defaults that decide the result. May be empty.
-std::string describe_assumed_defaults(const SetupSettings& setup);
+/// The defaults that the result rests on. The demand of `run` shows which of them matter.
+std::vector<Assumption> assumed_defaults(const SetupSettings& setup, const MetricValues& run);
 
 }  // namespace shardsim

@@ -72,7 +72,7 @@ std::string imbalance_text(const MetricValues& run) {
   return run.needs().bound == DemandBound::upper ? "<" + text : text;
 }
 
-Document demand_document(const MetricValues& run) {
+Document demand_document(const MetricValues& run, SizeUnits units) {
   Document doc;
   if (std::isnan(run[kMeanCpuDemand])) return doc;
   const ResourceNeed load = run.needs().highest_load();
@@ -87,7 +87,7 @@ Document demand_document(const MetricValues& run) {
     const double days = run["/metrics/demand/growth/history_days"];
     doc.value(
         "Added per day",
-        readable_bytes(added) +
+        readable_size(added, units) +
             (std::isnan(days) ? "" : fmt::format("; the fullest node holds {:.0f} days", days)),
         std::isnan(days) ? Verbosity::verbose : Verbosity::normal);
   }

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "sim/config/readable.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/values/metric_values.h"
 
@@ -12,6 +13,6 @@ std::string imbalance_text(const MetricValues& run);
 
 /// The demand of a single run: each operation's work, each cost's share and the data added per day.
 /// Unless the run is overloaded, most of it is verbose. Empty for a result of an earlier release.
-Document demand_document(const MetricValues& run);
+Document demand_document(const MetricValues& run, SizeUnits units = {});
 
 }  // namespace shardsim

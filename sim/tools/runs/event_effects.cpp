@@ -45,12 +45,13 @@ struct TimelineInterval {
 /// p99 to the last interval in which such a request can have begun. Results of model 17 or earlier
 /// lack the start and cause of errors, which then move if all of them are timeouts. No value moves
 /// to an interval before `first_event`, so that the requests in flight at that event do not count
-/// toward the baseline.
-std::vector<TimelineInterval> intervals_by_request_start(const Json& metrics, const Json& config,
+/// toward the baseline. `timeline` has the columns of all requests, or those of one operation,
+/// which lack start and cause too.
+std::vector<TimelineInterval> intervals_by_request_start(const Json& metrics, const Json& timeline,
+                                                         const Json& config,
                                                          std::size_t first_event) {
-  const Json& timeline = metrics.at("timeline");
   const Json& failed = metrics.at("requests").at("failed");
-  const double interval_s = timeline.at("interval_s");
+  const double interval_s = metrics.at("timeline").at("interval_s");
   const double min_failure_s =
       failed.at("timeout") == failed.at("total")
           ? json_duration_member_s(config.value("clients", Json::object()), "timeout")
@@ -213,60 +214,120 @@ Json config_event_markers(const Json& config) {
   return events;
 }
 
-DataTable event_effects_table(const Json& metrics, const Json& config) {
-  if (!metrics.contains("timeline")) return {};
-  const double interval_s = metrics["timeline"].at("interval_s");
-  const std::size_t rows = metrics["timeline"].at("failed").size();
-  // Results have six significant digits.
-  const auto row_of = [&](double s) {
-    return std::min(rows, static_cast<std::size_t>(s / interval_s * (1 + 1e-5)));
-  };
-  std::map<std::size_t, std::pair<double, std::string>> events;  // by interval: start and name
-  const Json markers = config_event_markers(config);
-  for (const Json& marker : markers) {
-    auto& [at_s, name] =
-        events.try_emplace(row_of(marker["at_s"]), marker["at_s"].get<double>(), "").first->second;
-    at_s = std::min<double>(at_s, marker["at_s"]);
-    name += (name.empty() ? "" : "; ") + marker["text"].get<std::string>();
-  }
-  events.erase(rows);
-  if (events.empty()) return {};
-  for (auto& [row, event] : events) {
-    const auto lasting =
-        std::find_if(markers.begin(), markers.end(), [&, start = row](const Json& m) {
-          return row_of(m["at_s"]) < start &&
-                 start < row_of(m["at_s"].get<double>() + m["for_s"].get<double>());
-        });
-    if (lasting != markers.end())
-      event.second += ", during " + (*lasting)["text"].get<std::string>();
-  }
-  const auto timeline = intervals_by_request_start(metrics, config, events.begin()->first);
+namespace {
 
+/// The events of a run by their intervals in its timeline.
+class TimedEvents {
+ public:
+  struct Event {
+    double at_s{};
+    std::string name{};
+    std::size_t first{};  ///< its interval
+    std::size_t end{};    ///< that of the next event
+  };
+
+  TimedEvents(const Json& metrics, const Json& config) {
+    if (!metrics.contains("timeline")) return;
+    interval_s_ = metrics["timeline"].at("interval_s");
+    rows_ = metrics["timeline"].at("failed").size();
+    warm_s_ = metrics.at("window").value("start_s", 0.0);
+    std::map<std::size_t, Event> by_row;
+    const Json markers = config_event_markers(config);
+    for (const Json& marker : markers) {
+      const double at_s = marker["at_s"];
+      Event& event = by_row.try_emplace(row_of(at_s), Event{at_s, "", row_of(at_s)}).first->second;
+      event.at_s = std::min(event.at_s, at_s);
+      event.name += (event.name.empty() ? "" : "; ") + marker["text"].get<std::string>();
+    }
+    by_row.erase(rows_);
+    for (const auto& entry : by_row) {
+      if (!events_.empty()) events_.back().end = entry.first;
+      Event& event = events_.emplace_back(entry.second);
+      event.end = rows_;
+      const auto lasting = std::find_if(markers.begin(), markers.end(), [&](const Json& m) {
+        return row_of(m["at_s"]) < event.first &&
+               event.first < row_of(m["at_s"].get<double>() + m["for_s"].get<double>());
+      });
+      if (lasting != markers.end())
+        event.name += ", during " + (*lasting)["text"].get<std::string>();
+    }
+  }
+
+  const std::vector<Event>& all() const { return events_; }
+  double interval_s() const { return interval_s_; }
+  /// An interval with a part of the warm-up is better than no baseline.
+  TimelinePart before_all(const std::vector<TimelineInterval>& timeline) const {
+    const std::size_t end = events_.front().first;
+    return {timeline,
+            std::min(row_of(warm_s_ + 0.999 * interval_s_), std::max<std::size_t>(end, 1) - 1),
+            end};
+  }
+
+ private:
+  /// Results have six significant digits.
+  std::size_t row_of(double s) const {
+    return std::min(rows_, static_cast<std::size_t>(s / interval_s_ * (1 + 1e-5)));
+  }
+
+  double interval_s_{};
+  std::size_t rows_{};
+  double warm_s_{};
+  std::vector<Event> events_;
+};
+
+}  // namespace
+
+DataTable event_effects_table(const Json& metrics, const Json& config) {
+  const TimedEvents events{metrics, config};
+  if (events.all().empty()) return {};
+  const auto timeline = intervals_by_request_start(metrics, metrics.at("timeline"), config,
+                                                   events.all().front().first);
   DataTable table{{{"event"}}};
   for (const char* title : {"from", "errors", "worst p99", "max CPU"})
     table.columns.push_back({title, Align::right});
   table.columns.push_back({"back to normal"});
-  const double warm_s = metrics.at("window").value("start_s", 0.0);
-  // An interval with a part of the warm-up is better than no baseline.
-  const std::size_t quiet_end = events.begin()->first;
-  const TimelinePart quiet{
-      timeline,
-      std::min(row_of(warm_s + 0.999 * interval_s), std::max<std::size_t>(quiet_end, 1) - 1),
-      quiet_end};
+  const TimelinePart quiet = events.before_all(timeline);
   const bool has_baseline = !std::isnan(quiet.p99_us);
   if (has_baseline) table.rows.push_back(quiet.cells("before the events", "-", "-"));
-  for (auto event = events.begin(); event != events.end(); ++event) {
-    const auto& [at_s, name] = event->second;
-    const std::size_t end = std::next(event) == events.end() ? rows : std::next(event)->first;
+  for (const auto& [at_s, name, first, end] : events.all()) {
     std::size_t normal = end;
-    while (normal > event->first &&
-           !TimelinePart{timeline, normal - 1, normal}.is_worse_than(quiet))
+    while (normal > first && !TimelinePart{timeline, normal - 1, normal}.is_worse_than(quiet))
       --normal;
-    std::string recovery = format_duration(static_cast<double>(normal) * interval_s - at_s);
-    if (normal == event->first) recovery = has_baseline ? "-" : "no baseline";
+    std::string recovery =
+        format_duration(static_cast<double>(normal) * events.interval_s() - at_s);
+    if (normal == first) recovery = has_baseline ? "-" : "no baseline";
     if (normal == end) recovery = "not yet";
-    table.rows.push_back(TimelinePart{timeline, event->first, end}.cells(
+    table.rows.push_back(TimelinePart{timeline, first, end}.cells(
         name, at_s > 0 ? format_duration(at_s) : "0s", std::move(recovery)));
+  }
+  return table;
+}
+
+DataTable most_affected_operations_table(const Json& metrics, const Json& config) {
+  const TimedEvents events{metrics, config};
+  if (events.all().empty()) return {};
+  std::map<std::string, std::vector<TimelineInterval>> timelines;
+  const Json operations = metrics["timeline"].value("ops", Json::object());
+  for (const auto& [name, columns] : operations.items()) {
+    const Json& offered = columns.at("offered");
+    if (std::any_of(offered.begin(), offered.end(), [](const Json& n) { return n > 0; }))
+      timelines[name] =
+          intervals_by_request_start(metrics, columns, config, events.all().front().first);
+  }
+  if (timelines.size() < 2) return {};
+  DataTable table{
+      {{"event"}, {"worst operation"}, {"p99 before", Align::right}, {"during", Align::right}}};
+  for (const TimedEvents::Event& event : events.all()) {
+    double highest_ratio = 2;
+    std::vector<TableCell> row;
+    for (const auto& [operation, timeline] : timelines) {
+      const double before_us = events.before_all(timeline).p99_us;
+      const double during_us = TimelinePart{timeline, event.first, event.end}.p99_us;
+      if (!(during_us / before_us > highest_ratio)) continue;
+      highest_ratio = during_us / before_us;
+      row = {event.name, operation, format_value(kP99, before_us), format_value(kP99, during_us)};
+    }
+    if (!row.empty()) table.rows.push_back(std::move(row));
   }
   return table;
 }

@@ -20,4 +20,9 @@ nlohmann::ordered_json config_event_markers(const nlohmann::ordered_json& config
 DataTable event_effects_table(const nlohmann::ordered_json& metrics,
                               const nlohmann::ordered_json& config);
 
+/// For each event that doubles the worst p99 of an operation, the one whose p99 rises the most,
+/// with that value before the first event and during this one. No rows with a single operation.
+DataTable most_affected_operations_table(const nlohmann::ordered_json& metrics,
+                                         const nlohmann::ordered_json& config);
+
 }  // namespace shardsim

@@ -63,6 +63,21 @@ PlacementResults::PlacementResults(const Result& result)
   if (!settings().value("reweight", Json{}).empty()) {
     changes.push_back({"reweight", "Reweight", "new weights"});
   }
+  const Json given = result.given ? Json::parse(*result.given) : Json::object();
+  const Json lab = given.value("/settings/lab"_json_pointer, Json::object());
+  const auto is_stated = [&](const Change& change) {
+    const auto items = lab.items();
+    return std::any_of(items.begin(), items.end(),
+                       [&](const auto& item) { return item.key().starts_with(change.metric); });
+  };
+  has_stated_change = std::ranges::any_of(changes, is_stated);
+  for (Change& change : changes) change.is_shown = !has_stated_change || is_stated(change);
+}
+
+std::vector<PlacementResults::Change> PlacementResults::shown_changes() const {
+  std::vector<Change> shown = changes;
+  std::erase_if(shown, [](const Change& change) { return !change.is_shown; });
+  return shown;
 }
 
 double PlacementResults::max_load_of_salted_reads(const Strategy& strategy) const {

@@ -18,10 +18,11 @@ struct PlacementResults {
   };
   /// A membership or weight change.
   struct Change {
-    std::string metric;  ///< the metric group: "add", "remove" or "reweight"
-    std::string action;  ///< the summary label: "Add 1 node"
-    std::string title;   ///< the table title: "10 to 11 nodes"
-    bool of_one_node{};  ///< one node joins or leaves, so ideally 1/n of the data moves
+    std::string metric;   ///< the metric group: "add", "remove" or "reweight"
+    std::string action;   ///< the summary label: "Add 1 node"
+    std::string title;    ///< the table title: "10 to 11 nodes"
+    bool of_one_node{};   ///< one node joins or leaves, so ideally 1/n of the data moves
+    bool is_shown{true};  ///< false for a default, if the user has asked for another change
   };
 
   explicit PlacementResults(const Result& result);
@@ -31,6 +32,7 @@ struct PlacementResults {
   /// per-node shares, so this is a lower bound; see has_exact_salted_read_load().
   double max_load_of_salted_reads(const Strategy& strategy) const;
   bool has_exact_salted_read_load() const;
+  std::vector<Change> shown_changes() const;
   bool has_salted_keys() const { return metrics["/metrics/salted_keys"] > 0; }
   /// The section `lab` of the resolved config; null for other studies.
   const nlohmann::ordered_json& settings() const { return *settings_; }
@@ -38,6 +40,7 @@ struct PlacementResults {
   MetricValues metrics;
   std::vector<Strategy> strategies;  ///< the compared strategies; empty for other studies
   std::vector<Change> changes;       ///< the cluster changes that the config requests
+  bool has_stated_change{};          ///< the user has asked for one of them
 
  private:
   std::shared_ptr<const nlohmann::ordered_json> settings_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -65,7 +66,8 @@ PlacementStudySetup setup_of_placement_study(const Point& point, const Placement
     assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
                                   settings.value("strategy", "")));
   }
-  if (p.settings().value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
+  if (std::ranges::count(p.shown_changes(), "remove", &PlacementResults::Change::metric) > 0 &&
+      given.find("remove_nodes") == nullptr) {
     assume("remove_order", "the last nodes leave");
   }
   return {std::move(studied), std::move(assumed)};

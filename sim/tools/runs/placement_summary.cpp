@@ -5,13 +5,16 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/placement_setup.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/tools/stats/statistics.h"
 #include "sim/tools/values/selection.h"
 
 namespace shardsim {
@@ -69,6 +72,76 @@ std::string describe_empty_nodes(const PlacementResults& results) {
   return join_with_commas(items);
 }
 
+/// One strategy at one point, with a metric's value under each seed.
+struct PlacementCandidate {
+  std::string label;
+  Series values{};
+
+  double mean() const { return mean_of(values, kDefaultAlpha).value; }
+};
+
+/// In ascending order. A point without salts has its plain load for a salted one.
+std::vector<PlacementCandidate> candidates_by(const std::string& metric,
+                                              std::span<const PlacementPoint> points) {
+  std::vector<PlacementCandidate> all;
+  for (const auto& [name, seeds] : points) {
+    const bool lacks_salts = metric.starts_with("/salted_") && !seeds[0].has_salted_keys();
+    for (const auto& s : seeds[0].strategies) {
+      PlacementCandidate& own = all.emplace_back(
+          PlacementCandidate{name.empty() ? s.label : fmt::format("{} at {}", s.label, name)});
+      for (const PlacementResults& seed : seeds)
+        own.values.values.push_back(
+            seed.metrics[s.path + (lacks_salts ? "/load/max_over_mean" : metric)]);
+    }
+  }
+  std::erase_if(all, [](const PlacementCandidate& c) { return std::isnan(c.mean()); });
+  std::ranges::stable_sort(all, {}, &PlacementCandidate::mean);
+  return all;
+}
+
+/// By a paired test, since all candidates have the same seeds.
+bool is_within_noise(const PlacementCandidate& a, const PlacementCandidate& b) {
+  Series differences;
+  std::ranges::transform(a.values.values, b.values.values, std::back_inserter(differences.values),
+                         std::minus{});
+  const Estimate difference = mean_of(differences, kDefaultAlpha);
+  return differences.values.size() > 1 && std::abs(difference.value) < difference.within;
+}
+
+/// Names the best and the worst, and those that only noise may separate from the best.
+std::string comparison_clause(const std::vector<PlacementCandidate>& all, const char* pattern,
+                              NumberFormat format) {
+  if (all.empty()) return "no strategy has a value";
+  std::string text = fmt::format(fmt::runtime(pattern), all[0].label, format(all[0].mean()));
+  if (all.size() == 1) return text;
+  text += fmt::format(", and {} {}", all.back().label, format(all.back().mean()));
+  std::vector<std::string> close;
+  for (const PlacementCandidate& other : std::span{all}.subspan(1)) {
+    if (is_within_noise(all[0], other)) close.push_back(other.label);
+  }
+  if (close.empty()) return text;
+  const std::string noise =
+      fmt::format("within the noise of {} seeds", all[0].values.values.size());
+  return text + (close.size() + 1 == all.size()
+                     ? fmt::format(" (a difference {})", noise)
+                     : fmt::format(" (the lead over {} is {})", join_with_and(close), noise));
+}
+
+/// How many nodes take over the keys, if the user has asked for a leave.
+std::string receivers_clause(std::span<const PlacementPoint> points) {
+  const PlacementResults& p = points.front().seeds.front();
+  if (!p.has_stated_change ||
+      std::ranges::count(p.shown_changes(), "remove", &PlacementResults::Change::metric) == 0)
+    return {};
+  const std::vector<PlacementCandidate> all = candidates_by("/remove/heirs", points);
+  if (all.empty()) return {};
+  const std::string fewest = format_counted_noun(std::round(all[0].mean()), "node");
+  if (std::round(all[0].mean()) == std::round(all.back().mean()))
+    return "; the keys go to " + fewest;
+  return fmt::format("; the keys go to {} with {}, and to {:.0f} with {}", fewest, all[0].label,
+                     all.back().mean(), all.back().label);
+}
+
 }  // namespace
 
 Document study_summary(const Result& result, Verbosity level) {
@@ -105,7 +178,7 @@ Document study_summary(const Result& result, Verbosity level) {
                      p.has_exact_salted_read_load() ? "" : "at least ",
                      format_value_per_placement_strategy(p, &format_as_multiple, read_load)));
   }
-  for (const auto& change : p.changes) {
+  for (const auto& change : p.shown_changes()) {
     const std::string group = "/" + change.metric;
     line(change.action,
          fmt::format("data moved {}; ideal {}",
@@ -118,35 +191,41 @@ Document study_summary(const Result& result, Verbosity level) {
 }
 
 std::string placement_verdict(const Result& result) {
-  return placement_verdict_over_seeds(std::array{PlacementResults{result}});
+  const std::array runs{PlacementResults{result}};
+  return placement_verdict_over_points(std::array{PlacementPoint{"", runs}});
 }
 
-std::string placement_verdict_over_seeds(std::span<const PlacementResults> seeds) {
-  const PlacementResults& p = seeds.front();
+std::string placement_verdict_over_points(std::span<const PlacementPoint> points) {
+  const PlacementResults& p = points.front().seeds.front();
   if (p.strategies.empty()) return {};
-  const auto mean = [&](const std::string& metric) {
-    double sum = 0;
-    for (const PlacementResults& seed : seeds) sum += seed.metrics[metric];
-    return sum / static_cast<double>(seeds.size());
-  };
-  const auto best_and_worst = [&](const std::string& metric) {
-    std::vector<std::pair<double, std::string>> all;
-    for (const auto& s : p.strategies) all.emplace_back(mean(s.path + metric), s.label);
-    return std::ranges::minmax(all);
-  };
+  const bool is_swept = points.size() > 1;
   const auto clause = [&](const std::string& metric, const char* pattern, NumberFormat format) {
-    const auto [best, worst] = best_and_worst(metric);
-    return fmt::format(fmt::runtime(pattern), best.second, format(best.first)) +
-           (best == worst ? "" : fmt::format(", and {} {}", worst.second, format(worst.first)));
+    if (points.front().name == points.back().name || p.strategies.size() == 1)
+      return comparison_clause(candidates_by(metric, points), pattern, format);
+    // Strategies compete under the same conditions, here at both ends of the sweep.
+    std::vector<std::string> ends;
+    for (const PlacementPoint& end : {points.front(), points.back()}) {
+      const std::array alone{PlacementPoint{"", end.seeds}};
+      ends.push_back(fmt::format("{} at {}", comparison_clause(candidates_by(metric, alone), pattern, format), end.name));
+    }
+    return fmt::format("{}", fmt::join(ends, "; "));
   };
+  const std::string on_nodes =
+      is_swept ? "Of these" : fmt::format("On {:.0f} nodes", p.metrics["/metrics/nodes"]);
   constexpr const char* kHasImbalance = "{} has an imbalance of {}";
-  if (p.has_salted_keys()) {
-    return fmt::format("For salted writes, {}; reads need {} the requests.",
+  const auto has_salts = [](const PlacementPoint& point) {
+    return point.seeds[0].has_salted_keys();
+  };
+  if (std::ranges::any_of(points, has_salts)) {
+    const std::string reads = fmt::format("; reads need {} the requests",
+                                          format_as_multiple(p.metrics["/metrics/reads_per_read"]));
+    return fmt::format("For salted writes, {}{}.",
                        clause("/salted_load/max_over_mean", kHasImbalance, &format_as_multiple),
-                       format_as_multiple(mean("/metrics/reads_per_read")));
+                       is_swept ? "" : reads);
   }
   if (const Json& listed = p.metrics.json("/metrics/listed_nodes");
-      !listed.empty() && p.changes.empty() && p.strategies.size() == 1 && seeds.size() == 1) {
+      !listed.empty() && p.changes.empty() && p.strategies.size() == 1 && !is_swept &&
+      points[0].seeds.size() == 1) {
     const Json& top = *std::max_element(
         listed.begin(), listed.end(),
         [](const Json& a, const Json& b) { return a.at("load_share") < b.at("load_share"); });
@@ -154,26 +233,36 @@ std::string placement_verdict_over_seeds(std::span<const PlacementResults> seeds
                        top.value("name", ""), format_percent(top.value("load_share", 0.0)),
                        format_percent(top.value("keys", 0.0) / p.metrics["/metrics/keys"]));
   }
-  if (differ_only_in_vnodes(p.settings().at("strategies"))) {
+  Json strategies = Json::array();
+  for (const PlacementPoint& point : points) {
+    const Json& own = point.seeds[0].settings().at("strategies");
+    for (const Json& strategy : own) {
+      if (std::count(strategies.begin(), strategies.end(), strategy) == 0)
+        strategies.push_back(strategy);
+    }
+  }
+  if (differ_only_in_vnodes(strategies) && !p.has_stated_change) {
     return fmt::format(
-        "On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
+        "{}, {}.", on_nodes,
         clause("/keys/max_over_mean", "{} has a key imbalance of {}", &format_as_multiple));
   }
-  if (p.changes.empty()) {
-    return fmt::format("On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
+  if (p.changes.empty() || (is_swept && !p.has_stated_change)) {
+    return fmt::format("{}, {}.", on_nodes,
                        clause("/load/max_over_mean", kHasImbalance, &format_as_multiple));
   }
   std::string verdict;
-  for (const auto& change : p.changes) {
-    const bool is_reweight = change.metric == "reweight";
+  for (auto change : p.shown_changes()) {
+    if (is_swept && change.metric != "reweight")
+      change.title = change.metric == "add" ? "a join" : "a leave";
+    const bool takes_with = is_swept || change.metric == "reweight";
     const std::string moved = "/" + change.metric + "/keys_moved_fraction";
     verdict += verdict.empty()
-                   ? fmt::format("{} {}, {}", is_reweight ? "With" : "From", change.title,
+                   ? fmt::format("{} {}, {}", takes_with ? "With" : "From", change.title,
                                  clause(moved, "{} moves {} of the data", &format_percent))
-                   : fmt::format("; {} {}, {}", is_reweight ? "with" : "from", change.title,
+                   : fmt::format("; {} {}, {}", takes_with ? "with" : "from", change.title,
                                  clause(moved, "{} moves {}", &format_percent));
   }
-  return verdict + ".";
+  return verdict + receivers_clause(points) + ".";
 }
 
 }  // namespace shardsim

@@ -7,7 +7,12 @@
 
 namespace shardsim {
 
-/// placement_verdict() with the means over the seeds of one config. There must be at least one.
-std::string placement_verdict_over_seeds(std::span<const PlacementResults> seeds);
+struct PlacementPoint {
+  std::string name;  ///< its swept values, unless the strategies' labels have them
+  std::span<const PlacementResults> seeds;
+};
+
+/// placement_verdict() for the means of all strategies at these points.
+std::string placement_verdict_over_points(std::span<const PlacementPoint> points);
 
 }  // namespace shardsim

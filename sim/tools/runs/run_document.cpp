@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 
@@ -51,16 +52,20 @@ class RunFormatter {
     doc_.append(trace_quality_notes(m_["/metrics/workload/spread_over_s"],
                                     m_["/metrics/workload/bad_rows"]))
         .blank_line();
-    if (DataTable events = event_effects_table(m_.json(), Json::parse(result_.config));
-        !events.rows.empty())
-      doc_.table(std::move(events), TableIn::terminal).blank_line();
+    const Json config = Json::parse(result_.config);
+    for (const DataTable& table : {event_effects_table(m_.json(), config),
+                                   most_affected_operations_table(m_.json(), config)}) {
+      if (!table.rows.empty()) doc_.table(table, TableIn::terminal).blank_line();
+    }
     write_call_shares();
     write_cpu_and_imbalance();
-    doc_.append(demand_document(m_));
+    doc_.append(demand_document(m_, options_.size_units));
     write_disk_per_node();
     write_max_throughput_and_routers();
     doc_.value("Caches", describe_cache_use(m_));
     write_errors();
+    write_durability(config);
+    write_fan_out();
     write_failover();
     write_rebalancing();
     write_background_work_metrics();
@@ -255,10 +260,11 @@ class RunFormatter {
           setting.value() != 1)
         has_weights = true;
     }
-    doc_.value("Disk per node",
-               fmt::format("mean {}, max {}{}", readable_bytes(m_[kMeanStoredBytes]),
-                           readable_bytes(m_["/metrics/hotspot/storage/max"]),
-                           has_weights ? ", per unit of node weight" : ""));
+    doc_.value(
+        "Disk per node",
+        fmt::format("mean {}, max {}{}", readable_size(m_[kMeanStoredBytes], options_.size_units),
+                    readable_size(m_["/metrics/hotspot/storage/max"], options_.size_units),
+                    has_weights ? ", per unit of node weight" : ""));
   }
 
   /// A healthy run has no bottleneck, but its tail latency gets a line if requests waited.
@@ -302,6 +308,35 @@ class RunFormatter {
       doc_.value("Max throughput", "needs a search: " + options_.capacity);
     }
     doc_.value("Routers", describe_router_cores(m_, m_[kOfferedRate], limit));
+  }
+
+  /// The summary states any loss.
+  void write_durability(const Json& config) {
+    const auto is_crash = [](const Json& event) {
+      return std::ranges::any_of(std::array{"crash", "crash_fullest", "outage"}, [&](auto* name) {
+        return event.contains(name) && event[name] != false && !event[name].empty();
+      });
+    };
+    const Json events = config.value("events", Json::array());
+    const double writes = m_["/metrics/replication/acknowledged_writes"];
+    const auto is_loss = [this](const Harm& harm) {
+      return harm.kind == HarmKind::data_loss && m_.find(harm.metric).value_or(0) > 0;
+    };
+    if (std::any_of(events.begin(), events.end(), is_crash) && writes > 0 &&
+        std::ranges::none_of(harms(), is_loss))
+      doc_.value("Durability", "no acknowledged write was lost");
+  }
+
+  /// The operations that touch several partitions; a schema has its shares of calls instead.
+  void write_fan_out() {
+    constexpr double kMinFanOut = 1.5;
+    std::vector<std::string> wide;
+    for (const auto& [name, work] : m_.json("/metrics/demand/ops").items()) {
+      const double partitions = number_of_json(work.at("partitions_touched")).value_or(0);
+      if (partitions >= kMinFanOut) wide.push_back(fmt::format("{} {:.0f}", name, partitions));
+    }
+    if (!wide.empty() && !has_call_shares())
+      doc_.value("Fan-out", "partitions per request: " + join_with_commas(wide));
   }
 
   void write_failover() {

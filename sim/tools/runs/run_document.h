@@ -3,6 +3,7 @@
 #include <span>
 #include <string>
 
+#include "sim/config/readable.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/diagnosis/bottleneck.h"
 #include "sim/tools/output/document.h"
@@ -14,19 +15,22 @@ namespace shardsim {
 /// The first lines of a command's output: what is simulated, the config's question, and `Assumed:`
 /// with the defaults that decide the result. Swept settings are left out, and so are those at or
 /// below a pointer in `searched`. `first_run` adds the data size and the hottest key's share; it
-/// may be empty.
+/// may be empty. The demand of `deciding_run`, or else of the first, shows which defaults matter.
 Document scenario_setup_summary(const ConfigFile& config, const MetricValues& first_run,
-                                std::vector<std::string> searched = {});
+                                std::vector<std::string> searched = {},
+                                const MetricValues* deciding_run = nullptr);
 
-/// The same for reports, as {"simulated": …, "assumed": …}. Null for a lab study.
+/// The same for reports, as {"simulated", "assumed", "assumptions"}. Null for a lab study.
 nlohmann::ordered_json setup_json(const ConfigFile& config, const MetricValues& first_run,
-                                  std::vector<std::string> searched = {});
+                                  std::vector<std::string> searched = {},
+                                  const MetricValues* deciding_run = nullptr);
 
 struct RunDocumentOptions {
   Diagnosis bottleneck{};
   std::string capacity{};  ///< the command that measures max throughput
   bool utf8{};
   bool misses_slo{};
+  SizeUnits size_units{};
 };
 
 /// The measurements of a single run: the table of operations, then labeled values for CPU,
@@ -60,7 +64,7 @@ bool is_study_result(const Result& result);
 Document placement_study_header(const ConfigFile& config, const Result& result);
 
 /// One table for a sweep of the study `placements`. `results` has each of ConfigFile::points.
-/// A verdict follows if they differ only in their seeds.
+/// A verdict follows.
 Document placement_sweep_document(const ConfigFile& config, const std::vector<Result>& results);
 
 /// The tables of a lab study. For placement strategies they show the balance, the keys that move,

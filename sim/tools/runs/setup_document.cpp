@@ -144,7 +144,14 @@ std::string describe_offered_load(const SetupSettings& setup) {
   return text.empty() || duration.empty() ? text + duration : text + " for " + duration;
 }
 
-std::string describe_simulated_setup(const SetupSettings& setup) {
+/// A design problem's placement is one of its many defaults.
+bool is_placement_assumed(const SetupSettings& setup) {
+  return !setup.config().challenges.empty() && setup.is_default("/store/placement/strategy") &&
+         setup.is_default("/store/placement/virtual_nodes") &&
+         setup.find_setting("/store/shards/file") == nullptr;
+}
+
+std::string describe_simulated_setup(const SetupSettings& setup, bool with_placement = true) {
   const std::string nodes = describe_nodes(setup);
   const std::string cores = setup.format_setting_as_count("/cluster/node/servers", "core");
   std::vector<std::string> parts{describe_system(setup),
@@ -155,7 +162,7 @@ std::string describe_simulated_setup(const SetupSettings& setup) {
                                  describe_routers(setup),
                                  describe_replica_settings(setup),
                                  describe_spread(setup),
-                                 describe_placement(setup),
+                                 with_placement ? describe_placement(setup) : "",
                                  setup.data_size_text(),
                                  describe_offered_load(setup)};
   std::erase(parts, "");
@@ -167,6 +174,10 @@ std::string describe_simulated_setup(const SetupSettings& setup) {
 
 std::string describe_given_values(const SetupSettings& setup) {
   std::vector<std::string> parts = setup.stated().given;
+  std::erase_if(parts, [&](const std::string& part) {
+    return is_shown_in_title(part) &&
+           !(setup.stated().rate_replaces_devices && part.starts_with("rate="));
+  });
   if (setup.stated().has_given_mix && setup.shows_mix() &&
       (setup.stated().has_mix_from_option || !setup.config().challenges.empty()))
     parts.push_back(setup.describe_operation_mix());
@@ -189,7 +200,8 @@ std::string describe_shards_without_replica_sets(const SetupSettings& setup) {
 }  // namespace
 
 Document scenario_setup_summary(const ConfigFile& config, const MetricValues& first_run,
-                                std::vector<std::string> searched) {
+                                std::vector<std::string> searched,
+                                const MetricValues* deciding_run) {
   Document doc;
   if (config.first->study() != nullptr) {
     return doc.title(fmt::format("{}: study {}", config.name, config.first->study_kind().name))
@@ -197,24 +209,32 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
   }
   const bool is_search = !searched.empty();
   const SetupSettings setup{config, first_run, std::move(searched)};
-  const std::string assumed = describe_assumed_defaults(setup);
+  std::vector<Assumption> assumed =
+      assumed_defaults(setup, deciding_run != nullptr ? *deciding_run : first_run);
+  if (is_placement_assumed(setup) && !describe_placement(setup).empty())
+    assumed.push_back({describe_placement(setup), "/store", Relevance::routine});
   const std::string given =
       is_search && config.challenges.empty() ? "" : describe_given_values(setup);
-  return doc.title(config.name + ": " + describe_simulated_setup(setup))
+  return doc
+      .title(config.name + ": " + describe_simulated_setup(setup, !is_placement_assumed(setup)))
       .text(given.empty() ? "" : "Given: " + given)
-      .text(assumed.empty() ? "" : "Assumed: " + assumed)
+      .append(assumptions_document(assumed))
       .text(is_search ? "" : describe_shards_without_replica_sets(setup))
       .append(not_modeled_document(omissions_of(config)))
       .text(config.question.empty() ? "" : "Question: " + config.question,
-            config.notes.common_challenges.empty() ? Verbosity::normal : Verbosity::verbose);
+            config.notes.common_challenges.empty() && config.omitted_challenges.empty() ? Verbosity::normal : Verbosity::verbose);
 }
 
 nlohmann::ordered_json setup_json(const ConfigFile& config, const MetricValues& first_run,
-                                  std::vector<std::string> searched) {
+                                  std::vector<std::string> searched,
+                                  const MetricValues* deciding_run) {
   if (config.first->study() != nullptr) return {};
   const SetupSettings setup{config, first_run, std::move(searched)};
+  const std::vector<Assumption> assumed =
+      assumed_defaults(setup, deciding_run != nullptr ? *deciding_run : first_run);
   nlohmann::ordered_json all{{"simulated", describe_simulated_setup(setup)},
-                             {"assumed", describe_assumed_defaults(setup)}};
+                             {"assumed", assumptions_text(assumed)},
+                             {"assumptions", assumptions_json(assumed)}};
   if (const std::vector<AppliedOmission> omissions = omissions_of(config); !omissions.empty())
     all["not_modeled"] = not_modeled_json(omissions);
   return all;

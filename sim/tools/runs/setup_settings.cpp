@@ -11,6 +11,7 @@
 #include "sim/scenario/product_defaults.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/config/shorthands.h"
+#include "sim/tools/config/size_units.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/settings/schema_settings.h"
 
@@ -169,7 +170,8 @@ std::string SetupSettings::data_size_text() const {
   const bool same = !is_swept("/workload/keys/count") && !is_swept("/workload/value_size") &&
                     !is_swept("/store/replication/replicas") &&
                     !is_swept("/" + setting_as_text("/system"));
-  return bytes > 0 && same ? readable_bytes(bytes) + " stored" : key_count_text();
+  return bytes > 0 && same ? readable_size(bytes, size_units_of(whole_config_)) + " stored"
+                           : key_count_text();
 }
 
 bool SetupSettings::shows_mix() const {

@@ -19,6 +19,9 @@ struct StatedValues {
   std::string shards{};  ///< the value of that shorthand; empty if it does not apply
 };
 
+/// Whether a header's title has this value, "nodes=30", in its own words.
+bool is_shown_in_title(std::string_view assignment);
+
 StatedValues stated_values_of(const ConfigFile& config,
                               const std::function<bool(std::string_view)>& is_swept);
 

@@ -94,13 +94,19 @@ void add_data_movement_tables(Document& doc, const PlacementResults& results,
                               const PlacementResults::Change& change) {
   const std::string group = "/" + change.metric + "/";
   const bool weights = change.metric == "reweight";
-  add_study_table(doc, strategy_table(results, change.title, group,
-                                      {{"data moved", "keys_moved_fraction", &format_percent},
-                                       {change.of_one_node ? "ideal (1/n)" : "ideal",
-                                        "least_fraction", &format_percent},
-                                       {weights ? "between other nodes" : "between existing nodes",
-                                        "moved_between_survivors_fraction", &format_percent, true},
-                                       {"imbalance", "max_over_mean", &format_as_multiple}}));
+  std::vector<StrategyColumn> columns{
+      {"data moved", "keys_moved_fraction", &format_percent},
+      {change.of_one_node ? "ideal (1/n)" : "ideal", "least_fraction", &format_percent},
+      {weights ? "between other nodes" : "between existing nodes",
+       "moved_between_survivors_fraction", &format_percent, true},
+      {"imbalance", "max_over_mean", &format_as_multiple}};
+  doc.table(strategy_table(results, change.title, group, columns), TableIn::markup);
+  if (change.metric == "remove") {
+    columns[2].title = "between others";
+    columns.push_back({"receivers", "heirs", &readable_count});
+  }
+  doc.blank_line().table(strategy_table(results, change.title, group, columns), TableIn::terminal,
+                         change.is_shown ? Verbosity::normal : Verbosity::verbose);
   add_study_table(doc,
                   strategy_table(results, change.title, group,
                                  {{"hash space moved", "exact_moved_fraction", &format_percent},
@@ -110,7 +116,7 @@ void add_data_movement_tables(Document& doc, const PlacementResults& results,
 
 /// The nodes of each key before and after a change; nothing if there are too many keys to list.
 void add_key_ownership_table(Document& doc, const PlacementResults& results, std::string title,
-                             const std::string& change) {
+                             const std::string& change, TableIn formats = TableIn::all_but_csv) {
   DataTable table{{{std::move(title)}}};
   for (const Json& key : results.metrics.json("/metrics/strategies/0/each_key")) {
     table.rows.emplace_back(1, key.value("name", ""));
@@ -129,7 +135,7 @@ void add_key_ownership_table(Document& doc, const PlacementResults& results, std
       (row++)->emplace_back(std::move(cell));
     }
   }
-  add_study_table(doc, std::move(table));
+  doc.blank_line().table(std::move(table), formats);
 }
 
 /// The partition of each key of a short key file, under the strategies with fixed partitions.
@@ -243,39 +249,57 @@ Document array_metrics_as_tables(const Result& result) {
   return doc;
 }
 
+struct SweptColumns {
+  bool with_salts{};
+  bool has_range{};        ///< of the nodes' shares of the keys
+  bool is_for_terminal{};  ///< it then has only `changes`
+  std::vector<PlacementResults::Change> changes{};
+};
+
 /// The columns of a sweep's table, with the values of one strategy in one run.
 std::vector<std::pair<StrategyColumn, double>> swept_placement_values(const PlacementResults& p,
                                                                       std::size_t strategy,
-                                                                      bool with_salts) {
+                                                                      const SweptColumns& shown) {
+  const bool with_salts = shown.with_salts;
   const PlacementResults::Strategy& s = p.strategies[strategy];
   std::vector<std::pair<StrategyColumn, double>> all;
   const auto add = [&](const StrategyColumn& c) {
     all.emplace_back(c, p.metrics[s.path + c.metric]);
   };
   add({"keys", "/keys/max_over_mean", &format_as_multiple});
+  if (shown.has_range) {
+    add({"min", "/keys/min", &format_percent});
+    add({"max", "/keys/max", &format_percent});
+  }
   add({with_salts ? "writes" : "load",
        p.has_salted_keys() ? "/salted_load/max_over_mean" : "/load/max_over_mean",
        &format_as_multiple});
   if (with_salts) add({"reads", "/load/max_over_mean", &format_as_multiple});
   if (p.has_salted_keys()) all.back().second = p.max_load_of_salted_reads(s);
-  add({"add moves", "/add/keys_moved_fraction", &format_percent});
-  add({"remove moves", "/remove/keys_moved_fraction", &format_percent});
+  const auto has = [&](const char* change) {
+    return !shown.is_for_terminal ||
+           std::ranges::count(shown.changes, change, &PlacementResults::Change::metric) > 0;
+  };
+  if (has("add")) add({"add moves", "/add/keys_moved_fraction", &format_percent});
+  if (has("remove")) add({"remove moves", "/remove/keys_moved_fraction", &format_percent});
+  if (has("remove") && shown.is_for_terminal && shown.changes.size() == 1)
+    add({"receivers", "/remove/heirs", &readable_count});
   return all;
 }
 
 /// Adds a row for each strategy at one point, with the means over its `seeds`.
 void add_swept_placement_rows(DataTable& table, const std::vector<TableCell>& point,
-                              std::span<const PlacementResults> seeds, bool with_salts) {
+                              std::span<const PlacementResults> seeds, const SweptColumns& shown) {
   for (std::size_t s = 0; s < seeds[0].strategies.size(); ++s) {
     std::vector<TableCell>& row = table.rows.emplace_back(point);
     row.emplace_back(seeds[0].strategies[s].label);
-    const auto columns = swept_placement_values(seeds[0], s, with_salts);
+    const auto columns = swept_placement_values(seeds[0], s, shown);
     for (std::size_t c = 0; c < columns.size(); ++c) {
       const StrategyColumn& column = columns[c].first;
       if (table.rows.size() == 1) table.columns.push_back({column.title, Align::right});
       Series series;
       for (const PlacementResults& p : seeds)
-        series.values.push_back(swept_placement_values(p, s, with_salts)[c].second);
+        series.values.push_back(swept_placement_values(p, s, shown)[c].second);
       const Estimate mean = mean_of(series, kDefaultAlpha);
       const double scale = column.format == &format_percent ? 100 : 1;
       row.emplace_back(column.format(mean.value) +
@@ -298,6 +322,16 @@ Document placement_sweep_document(const ConfigFile& config, const std::vector<Re
   DataTable table{.key_columns = swept.size() + 1};
   for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
   table.columns.push_back({"strategy"});
+  DataTable exported = table;
+  SweptColumns shown{
+      .with_salts = with_salts, .has_range = config.replications == 1, .is_for_terminal = true};
+  for (const PlacementResults& run : runs) {
+    for (const auto& change : run.shown_changes()) {
+      if (std::ranges::count(shown.changes, change.metric, &PlacementResults::Change::metric) == 0)
+        shown.changes.push_back(change);
+    }
+  }
+  std::vector<PlacementPoint> points;
   PlacementStudySetup common = setup_of_placement_study(config.points[0], runs[0]);
   for (std::size_t i = 0; i < runs.size(); i += config.replications) {
     const PlacementStudySetup own = setup_of_placement_study(config.points[i], runs[i]);
@@ -306,14 +340,29 @@ Document placement_sweep_document(const ConfigFile& config, const std::vector<Re
     });
     for (const std::string& part : own.assumed) append_unique(common.assumed, part);
     std::vector<TableCell> point;
-    for (const std::string& setting : swept)
-      point.emplace_back(setting_text(config.points[i], setting));
-    add_swept_placement_rows(table, point, std::span{runs}.subspan(i, config.replications),
-                             with_salts);
+    std::vector<std::string> names;
+    for (const std::string& setting : swept) {
+      const std::string value = setting_text(config.points[i], setting);
+      if (!setting.ends_with("/virtual_nodes"))
+        names.push_back(exported.columns[point.size()].title + " " + value);
+      point.emplace_back(value);
+    }
+    points.push_back({join_with_commas(names), std::span{runs}.subspan(i, config.replications)});
+    add_swept_placement_rows(table, point, points.back().seeds, shown);
+    add_swept_placement_rows(exported, point, points.back().seeds, {with_salts});
+  }
+  // The strategies' labels have the vnodes.
+  const auto vnodes = std::ranges::find(swept, "/lab/virtual_nodes") - swept.begin();
+  if (vnodes < std::ssize(swept)) {
+    table.columns.erase(table.columns.begin() + vnodes);
+    for (std::vector<TableCell>& row : table.rows) row.erase(row.begin() + vnodes);
+    --table.key_columns;
   }
   Document doc = common.header(config.name);
-  add_study_table(doc, std::move(table));
+  doc.blank_line().table(std::move(table), TableIn::terminal);
+  doc.table(std::move(exported), TableIn::markup);
   std::string legend = "x is the imbalance (max/mean)";
+  if (shown.has_range) legend += "; min and max are a node's share of the keys";
   if (with_salts) legend += "; a read goes to all salts, and counts against the unsalted mean";
   const auto is_bound = [](const PlacementResults& p) {
     return p.has_salted_keys() && !p.has_exact_salted_read_load();
@@ -326,9 +375,13 @@ Document placement_sweep_document(const ConfigFile& config, const std::vector<Re
       .value("Key hash", describe_key_hashes(runs[0]))
       .value("Sampled", describe_key_sample(*std::ranges::max_element(runs, {}, key_count)));
   for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
-  if (runs.size() == config.replications)
-    doc.blank_line().summary(placement_verdict_over_seeds(runs));
-  return doc;
+  for (const PlacementPoint& point : points) {
+    if (!point.name.empty()) doc.heading(point.name, Verbosity::verbose);
+    doc.chart(
+        [p = point.seeds[0]](const Terminal& t) { return key_and_load_distribution_charts(p, t); },
+        Verbosity::verbose);
+  }
+  return doc.blank_line().summary(placement_verdict_over_points(points));
 }
 
 Document study_document(const Result& result) {
@@ -342,7 +395,8 @@ Document study_document(const Result& result) {
   }
   for (const auto& change : p.changes) {
     if (change.metric != "reweight")
-      add_key_ownership_table(doc, p, "each key, " + change.title, change.metric);
+      add_key_ownership_table(doc, p, "each key, " + change.title, change.metric,
+                              change.is_shown ? TableIn::all_but_csv : TableIn::markup);
   }
   add_node_imbalance_tables(doc, p, "keys", "/keys/", Verbosity::verbose);
   add_node_imbalance_tables(doc, p, "load", "/load/");

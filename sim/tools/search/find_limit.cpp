@@ -154,12 +154,14 @@ class LimitFinder {
       double pressure;
       double usage;
       bool is_capped;
+      bool is_short;
     };
     std::vector<Sample> samples;
     for (const auto& [pressure, trial] : test.seen) {
       if (!trial.invalid && !trial.is_skipped)
         samples.push_back({pressure, std::max(goal_.usage_of(trial), kMinUsage),
-                           is_capped(trial) || (trial.passes() && trial.demand() > kSaturated)});
+                           is_capped(trial) || (trial.passes() && trial.demand() > kSaturated),
+                           trial.is_short()});
     }
     if (samples.empty()) return HUGE_VAL;
     std::ranges::stable_sort(samples, {}, [this](const Sample& s) {
@@ -168,8 +170,14 @@ class LimitFinder {
     });
     const Sample& near = samples[0];
     const double proportional = near.pressure / near.usage;
-    if (samples.size() == 1 || samples[1].is_capped) return proportional;
-    const double slope = (samples[1].usage - near.usage) / (samples[1].pressure - near.pressure);
+    // The noise of short runs hides the slope between neighboring values.
+    constexpr double kMinDistance = 0.25;
+    const auto second = std::find_if(samples.begin() + 1, samples.end(), [&](const Sample& s) {
+      return !(s.is_short || near.is_short) ||
+             std::abs(std::log(s.pressure / near.pressure)) > kMinDistance;
+    });
+    if (second == samples.end() || second->is_capped) return proportional;
+    const double slope = (second->usage - near.usage) / (second->pressure - near.pressure);
     return std::clamp(near.pressure + (1 - near.usage) / std::max(slope, kMinUsage / near.pressure),
                       proportional / kMaxCorrection, proportional * kMaxCorrection);
   }

@@ -51,6 +51,7 @@ void describe_size_limit(const LoadOutcome& failed, double headroom, SizedCluste
   sized.limit = resource.label();
   sized.limit_kind = size_limit_of(resource.kind);
   sized.hottest_key_share = top_1_share_of(run);
+  sized.imbalance = run[kDemandImbalance];
   sized.failing_nodes = static_cast<std::uint32_t>(failed.load);
   if (const auto mean = run.find(fmt::format("{}resources/{}/mean", kDemandMetrics, resource.name)))
     sized.even_nodes = failed.load * *mean / (1 - headroom);
@@ -150,6 +151,7 @@ void describe_size(const SizingProblem& problem, const Bracket& found, const Tri
   SizeTrials passed = trials_of_size(problem, trials, sized.nodes);
   for (const LoadOutcome* trial : passed) {
     if (trial->is_skipped) append_unique(sized.skipped_challenges, trial->challenge);
+    sized.demand = std::fmax(sized.demand, trial->demand());
     sized.is_close =
         sized.is_close || is_close_to_threshold(trial->demand(), headroom, trial->top_10_share);
   }

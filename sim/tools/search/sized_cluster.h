@@ -51,6 +51,8 @@ struct SizedCluster {
   std::uint32_t failing_nodes{};
   double hottest_key_share{};
   double even_nodes{NAN};  ///< that would give the resource headroom if its demand were even
+  double imbalance{NAN};   ///< of the CPU demand
+  double demand{NAN};      ///< the highest at `nodes`, in any challenge
 };
 
 }  // namespace shardsim

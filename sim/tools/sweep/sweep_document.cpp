@@ -10,24 +10,25 @@
 
 #include "sim/cluster/featured_metrics.h"
 #include "sim/config/renamed.h"
-#include "sim/config/value_origin.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/products/products.h"
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/comparison_tables.h"
 #include "sim/tools/assessment/reason.h"
 #include "sim/tools/config/indirect_values.h"
+#include "sim/tools/config/size_units.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/output/verdict_block.h"
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/scorecard/wording/scorecard_tables.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
-#include "sim/tools/scorecard/wording/verdict_limits.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/sweep/advisor_hooks.h"
+#include "sim/tools/sweep/scorecard_conclusion.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_files.h"
 
@@ -143,18 +144,16 @@ void add_conclusion_line(Document& doc, const std::string& line, Verbosity level
     constexpr std::size_t kMaxLabelWidth = 9;
     const std::size_t label = line.find(": ");
     const std::size_t indent = label <= kMaxLabelWidth ? label + 2 : 2;
-    const char* const marker =
-        line.find("Cause: ") != std::string::npos ? ": --set " : ": shardsim ";
-    const std::size_t command = line.ends_with('.') ? std::string::npos : line.find(marker);
+    const std::size_t command = start_of_final_command(line);
     const bool has_command = command != std::string::npos;
     const std::string wrapped =
-        wrap_text(has_command ? line.substr(0, command + 1) : line, terminal.width) + "\n";
+        wrap_text(has_command ? line.substr(0, command - 1) : line, terminal.width) + "\n";
     const std::size_t first_line = wrapped.find('\n') + 1;
     std::string rest = wrapped.substr(first_line);
     std::ranges::replace(rest, '\n', ' ');
     rest = wrap_text(rest, terminal.width, indent);
     return wrapped.substr(0, first_line) + (rest.empty() ? "" : rest + "\n") +
-           (has_command ? std::string(indent, ' ') + line.substr(command + 2) + "\n" : "");
+           (has_command ? std::string(indent, ' ') + line.substr(command) + "\n" : "");
   });
 }
 
@@ -229,99 +228,25 @@ RankingCriteria criteria_of_sweep(const ConfigFile& config, const SweepResult& s
   criteria.notes = config.notes;
   criteria.notes.breaking_point = sweep.breaking_point;
   criteria.notes.growth_limit = sweep.growth_limit;
+  criteria.notes.size_units = size_units_of(config);
   criteria.notes.seed_checks = sweep.seed_checks;
   criteria.notes.hot_key_in_outage = sweep.hot_key_in_outage;
   if (config.first->challenge.on) criteria.unswept_challenge = config.first->challenge.name;
   return criteria;
 }
 
-/// The lines of the legend that define a recommended design.
+/// The lines of the legend that define a recommended design. A design with a name of its own has
+/// them only with --verbose.
 std::vector<std::string> legend_of_recommended(const Ranking& ranking,
                                                std::vector<std::string> legend) {
   std::erase_if(legend, [&](const std::string& line) {
     return std::ranges::none_of(ranking.scorecards, [&](const Scorecard& card) {
-      return card.recommends() &&
-             line.starts_with(design_name(card.designs[card.chosen].values) + ": ");
+      const Selection& values = card.designs[card.chosen].values;
+      return card.recommends() && selected_value(values, kPointName) == nullptr &&
+             line.starts_with(design_name(values) + ": ");
     });
   });
   return legend;
-}
-
-/// The "Strengths:" line of a sweep. It omits swept strengths, since they label the table's rows.
-std::string strengths_line_of_sweep(const Ranking& ranking) {
-  const auto line_of = [](Scorecard card) {
-    for (ScorecardCell& cell : card.designs[card.chosen].cells) {
-      if (selected_value(card.conditions, "/strengths/" + cell.strength.name) != nullptr)
-        cell.strength = {};
-    }
-    return strengths_line(card);
-  };
-  const Scorecard& first = ranking.scorecards[0];
-  const std::string line = line_of(first);
-  const bool is_constant = std::ranges::all_of(
-      ranking.scorecards, [&](const Scorecard& card) { return line_of(card) == line; });
-  return line +
-         (is_constant || line.empty() ? "" : " (at " + conditions_name(first.conditions) + ")");
-}
-
-Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capacity,
-                              Verbosity level) {
-  const Ranking& ranking = ranked.ranking;
-  std::vector<std::string> lines = ranked.summary.lines;
-  if (std::string overview = changing_recommendation_line(ranking);
-      !overview.empty() && level != Verbosity::verbose) {
-    lines = ranking.criteria.notes.lines;
-    if (std::string strengths = strengths_line_of_sweep(ranking); !strengths.empty())
-      lines.insert(lines.begin(), std::move(strengths));
-    lines.insert(lines.begin(), std::move(overview));
-  }
-  const bool has_one_replica = ranked.config.first->system_properties().replicas == 1;
-  bool may_lack_capacity = false;
-  for (const Scorecard& card : ranking.scorecards) {
-    for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
-      const bool lacks_replicas = (cell.loses_data || (cell.errors > 0 && has_one_replica)) &&
-                                  cell.needs.has_headroom(cell.wanted_headroom);
-      const bool is_only_limited = cell.run != nullptr &&
-                                   cell.run->metrics[kRateLimitedShare] > 0 &&
-                                   cell.needs.has_headroom(cell.wanted_headroom);
-      if (cell.cause.empty() && !cell.has_headroom() && !lacks_replicas && !is_only_limited)
-        may_lack_capacity = true;
-    }
-  }
-  if (const std::vector<std::string>& omitted = ranked.config.omitted_challenges; !omitted.empty())
-    lines.push_back("Not tested: " + join_with_commas(omitted));
-  const auto has_headroom = [](const Scorecard& card) {
-    return card.designs[card.chosen].has_headroom();
-  };
-  const auto is_mostly_idle = [](const Scorecard& card) {
-    constexpr double kIdleHeadroom = 0.75;
-    return card.recommends() && card.designs[card.chosen].headroom() > kIdleHeadroom;
-  };
-  const std::string sizing = capacity + " --fewest-nodes";
-  if (may_lack_capacity && !capacity.empty() && !ranking.criteria.closed_loop &&
-      std::ranges::none_of(ranking.scorecards, has_headroom)) {
-    const ScoredDesign& chosen = ranking.scorecards[0].designs[ranking.scorecards[0].chosen];
-    const JsonValue* cores = value_at(ranked.config.points[0].config, "/cluster/node/servers");
-    if (cores != nullptr && !is_from_option(*cores) && cores->text == "1" &&
-        chosen.cells[chosen.limiting].needs.highest().resource == ResourceKind::cpu)
-      lines.emplace_back("These nodes have only one core; --set cores=N gives them more");
-    lines.push_back("To size the cluster: " + sizing);
-  } else if (!capacity.empty() && !ranking.criteria.closed_loop &&
-             ranked.config.omitted_challenges.empty() &&
-             std::ranges::all_of(ranking.scorecards, is_mostly_idle)) {
-    lines.push_back("The cluster is mostly idle. To size it: " + sizing);
-  }
-  if (const std::string answer = filled_answer_template(ranked); !answer.empty())
-    lines.push_back("Answer: " + answer);
-  Document doc;
-  doc.blank_line();
-  std::string conditions;
-  for (const std::string& line : lines) {
-    const std::string own = line.starts_with('[') ? line.substr(0, line.find("] ")) : "";
-    if (std::exchange(conditions, own) != own) doc.blank_line();
-    add_conclusion_line(doc, line, level);
-  }
-  return doc;
 }
 
 }  // namespace
@@ -377,6 +302,14 @@ RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result,
 const Point& RankedSweep::sweep_point_of_design(std::size_t design) const {
   return config
       .points[static_cast<std::size_t>(ranking.points[design].runs[0] - sweep.runs.data())];
+}
+
+const MetricValues* RankedSweep::deciding_run() const {
+  if (ranking.scorecards.empty()) return nullptr;
+  const Scorecard& card = ranking.scorecards[0];
+  const ScoredDesign& design = card.designs[card.chosen];
+  const RunRecord* run = design.cells[design.limiting].run;
+  return run == nullptr ? nullptr : &run->metrics;
 }
 
 std::vector<std::string> RankedSweep::metrics() const {
@@ -482,7 +415,8 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
     for (const RunRecord& run : runs) max = std::max(max, run.metrics.value_or(metric, 0));
     return max;
   };
-  Document doc = scenario_setup_summary(ranked.config, runs.front().metrics);
+  Document doc =
+      scenario_setup_summary(ranked.config, runs.front().metrics, {}, ranked.deciding_run());
   // Exported tables are the same at any level but verbose.
   Decision shown = ranked.decision(std::max(level, Verbosity::normal));
   const bool has_challenges = !ranked.ranking.scorecards.empty();
@@ -500,15 +434,21 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
   doc.append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                  max_of("/metrics/workload/bad_rows")));
   doc.append(legend_document(shown.legend)).append(advisor::plan_sections(ranked, level));
-  doc.append(warnings_and_files_document(ranked.warnings, files));
+  if (has_challenges) {
+    doc.append(warnings_and_files_document(ranked.warnings, {}));
+    doc.append(scorecard_conclusion(ranked, filled_answer_template(ranked), capacity, level));
+    doc.blank_line().append(files);
+  } else {
+    doc.append(warnings_and_files_document(ranked.warnings, files));
+  }
   if (std::ranges::any_of(runs, &RunRecord::max_throughput_skipped)) {
     doc.verbatim("Max throughput needs a search: " + capacity, Verbosity::quiet);
   }
   doc.append(verdicts_document(ranked.sweep.verdicts));
   if (ranked.config.notes.is_quick && ranked.sweep.verdicts.empty() &&
       !ranked.config.expected_metrics.empty())
-    doc.text("Expectations: the built-in ones are skipped (--quick)");
-  if (has_challenges) return doc.append(scorecard_conclusion(ranked, capacity, level));
+    doc.text("Expectations: the built-in ones are skipped (--quick)", Verbosity::verbose);
+  if (has_challenges) return doc;
   return doc.append(conclusion_document(level == Verbosity::quiet ? ranked.decision(level) : shown,
                                         filled_answer_template(ranked), level));
 }

@@ -19,6 +19,8 @@ struct RankedSweep : Assessment {
 
   /// The config's first run of a point of the ranking.
   const Point& sweep_point_of_design(std::size_t design) const;
+  /// The worst cell of the first scorecard's chosen design; null without one.
+  const MetricValues* deciding_run() const;
   /// The metrics that summary.json compares: those of `show` or the featured ones, all that the
   /// summary cites, and the router cores if a design has routers.
   std::vector<std::string> metrics() const;

@@ -520,7 +520,7 @@ std::string summary_json(const RankedSweep& ranked) {
   all["answer"] = ranked.answer();
   // The report data of lab studies is compared byte for byte, and this wording may change.
   if (config.first->study() == nullptr) {
-    all["setup"] = setup_json(config, sweep.runs.front().metrics);
+    all["setup"] = setup_json(config, sweep.runs.front().metrics, {}, ranked.deciding_run());
     if (Json list = take_not_modeled(all["setup"]); !list.is_null())
       all["not_modeled"] = std::move(list);
     all["decision"] = decision_json(ranked.decision());

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/cluster/join_relief.h"
+#include "sim/config/readable.h"
 #include "sim/metrics/headroom.h"
 #include "sim/tools/scorecard/decision/challenge_strength.h"
 #include "sim/tools/stats/point_runs.h"
@@ -54,6 +55,7 @@ struct ProblemNotes {
   bool has_stated_seeds{};
   SeedChecks seed_checks{};
   std::optional<HotKeyInOutage> hot_key_in_outage{};
+  SizeUnits size_units{};
 
   bool confirms_close_answers() const { return !has_stated_seeds && !is_quick; }
   /// The place of a point's design in `by_simplicity`; those without one come last.

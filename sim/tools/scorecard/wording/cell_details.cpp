@@ -1,7 +1,10 @@
 #include "sim/tools/scorecard/wording/cell_details.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <utility>
 
 #include "sim/config/json_value.h"
@@ -22,14 +25,15 @@ namespace {
 
 constexpr const char* kAddedPerDay = "/metrics/demand/growth/daily_bytes";
 constexpr const char* kHistoryDays = "/metrics/demand/growth/history_days";
+constexpr const char* kStoredImbalance = "/metrics/hotspot/storage/max_over_mean";
 
 std::string demand_path_of(const std::string& escaped_operation) {
   return std::string{kDemandMetrics} + "ops/" + escaped_operation;
 }
 
 struct DetailedCell {
-  std::string name;  ///< what sets it apart from the other cells
-  std::string result;
+  GridCell name;  ///< what sets it apart from the other cells
+  GridCell outcome;
   const PointRuns* runs;
 };
 
@@ -44,57 +48,183 @@ std::vector<DetailedCell> cells_with_results(const Ranking& ranking) {
         std::vector<std::string> parts{text.title(), card.designs.size() > 1 ? text.name(d) : "",
                                        card.challenges.size() > 1 ? card.challenges[c] : ""};
         std::erase(parts, "");
-        cells.push_back({parts.empty() ? text.name(d) : join_with_commas(parts),
-                         std::string{cell_state_name(cell.state)}, &ranking.points[*cell.point]});
+        cells.push_back({{.text = parts.empty() ? text.name(d) : join_with_commas(parts),
+                          .mark = mark_of(cell)},
+                         marked_cell(text, cell),
+                         &ranking.points[*cell.point]});
+        cells.back().outcome.mark = GridMark::none;
       }
     }
   }
   return cells;
 }
 
-/// Adds the metrics that say something about some cell.
-void add_detail_metrics(const Ranking& ranking, std::vector<std::string>& metrics) {
-  const auto add_if_above = [&](const std::string& metric, double floor) {
-    const auto is_above = [&](const PointRuns& p) { return p.mean(metric) > floor; };
-    if (std::ranges::any_of(ranking.points, is_above)) append_unique(metrics, metric);
-  };
-  add_if_above(kChallengeErrorsBefore, 0);
-  append_unique(metrics, kChallengeErrors);
-  add_if_above(kRateLimitedShare, 0);
-  if (metrics.back() == kRateLimitedShare) append_unique(metrics, kOtherErrorShare);
-  append_unique(metrics, kP99);
-  add_if_above(kPeakDemand, 1);
-  add_if_above(kMeanCpuDemand, 1);
-  for (const char* metric : {kMaxUtilization, kMeanUtilization, kDemandImbalance, kHottestKeyShare,
-                             kDataMoved, kMaxStoredBytes, kAddedPerDay, kHistoryDays})
-    add_if_above(metric, 0);
-  // A single scorecard has the times below its cells.
-  for (const TimedMove& move : kTimedMoves) {
-    if (ranking.scorecards.size() > 1) add_if_above(move.time, 0);
+class CellComparison {
+ public:
+  explicit CellComparison(const Ranking& ranking)
+      : r_(ranking), cells_(cells_with_results(ranking)) {}
+
+  TextGrid outcomes() const {
+    TextGrid grid = names();
+    grid[0].push_back(
+        {r_.criteria.rank_by.empty() ? "demand" : metric_label(r_.metric), Ink::bold});
+    for (std::size_t i = 0; i < cells_.size(); ++i) grid[i + 1].push_back(cells_[i].outcome);
+    add_metric(grid, "p99", kP99);
+    add_metric(grid, "errors", kChallengeErrors);
+    add_metric(grid, "load imbalance", kDemandImbalance);
+    add_metric(grid, "storage imbalance", kStoredImbalance);
+    const auto has_move = [this](const TimedMove& move) { return is_above(move.time, 0); };
+    if (is_above(kDataMoved, 0) || std::ranges::any_of(kTimedMoves, has_move))
+      add_column(grid, "data moved", &moves_text);
+    return grid;
   }
-  for (const MetricName& metric : background_work_metrics()) {
-    if (metric.background == Background::lag) add_if_above(metric.pointer, 0);
-  }
-  const bool is_any_overloaded = std::ranges::count(metrics, kPeakDemand) > 0;
-  const std::vector<std::string> operations = operations_by_frequency(ranking);
-  for (const std::string& operation : operations) {
-    if (operations.size() > 1) {
-      add_if_above(operation + "/latency_us/p99", 0);
-      add_if_above(operation + "/latency_us/never_fraction", 0);
+
+  TextGrid further_metrics(std::vector<std::string> metrics) const {
+    const auto add_if_above = [&](const std::string& metric, double floor) {
+      if (is_above(metric, floor)) append_unique(metrics, metric);
+    };
+    constexpr double kHotKeyShare = 0.01;
+    add_if_above(kChallengeErrorsBefore, 0);
+    add_if_above(kRateLimitedShare, 0);
+    if (is_above(kRateLimitedShare, 0)) append_unique(metrics, kOtherErrorShare);
+    add_if_above(kMeanCpuDemand, 0);
+    add_if_above(kHottestKeyShare, kHotKeyShare);
+    for (const char* metric : {kMaxStoredBytes, kAddedPerDay, kHistoryDays})
+      add_if_above(metric, 0);
+    for (const MetricName& metric : background_work_metrics()) {
+      if (metric.background == Background::lag) add_if_above(metric.pointer, 0);
     }
-    // An overloaded cell may complete no request.
-    const std::string demand = demand_path_of(operation_of_metric(operation));
-    add_if_above(demand + "/partitions_touched", 1);
-    if (!is_any_overloaded) continue;
-    for (const char* work : {"/replica_reads", "/replica_writes", "/cpu_us"})
-      add_if_above(demand + work, 0);
+    TextGrid grid = names();
+    for (std::vector<GridCell>& row : grid) row[0].mark = GridMark::none;
+    const std::vector<std::string> headings = column_headings(metrics);
+    for (std::size_t m = 0; m < metrics.size(); ++m) add_metric(grid, headings[m], metrics[m]);
+    return metrics.empty() ? TextGrid{} : grid;
   }
-}
+
+  /// A row for each operation in each cell or, if those are too many, a column for each operation.
+  TextGrid work_by_operation() const {
+    constexpr std::size_t kMaxRows = 18;
+    const std::vector<std::string> operations = operations_by_frequency(r_);
+    if (operations.size() * cells_.size() > kMaxRows) return work_in_brief(operations);
+    TextGrid grid{{{"per request", Ink::dim}}};
+    for (const char* heading :
+         {"partitions touched", "replica reads", "replica writes", "CPU time", "p99", "errors"})
+      grid[0].push_back({heading, Ink::bold});
+    for (const std::string& operation : operations) {
+      const std::string work = demand_path_of(operation_of_metric(operation));
+      for (const DetailedCell& cell : cells_) {
+        if (std::isnan(cell.runs->mean(work + "/cpu_us"))) continue;
+        grid.push_back({{name_of(operation) + (cells_.size() > 1 ? ": " + cell.name.text : "")}});
+        for (const std::string& metric :
+             {work + "/partitions_touched", work + "/replica_reads", work + "/replica_writes",
+              work + "/cpu_us", operation + "/latency_us/p99",
+              operation + "/latency_us/never_fraction"})
+          grid.back().push_back({value_text_of(metric, *cell.runs)});
+      }
+    }
+    return grid.size() > 1 ? grid : TextGrid{};
+  }
+
+ private:
+  static std::string name_of(const std::string& operation) {
+    return unescape_pointer_segment(operation_of_metric(operation));
+  }
+
+  TextGrid work_in_brief(const std::vector<std::string>& operations) const {
+    TextGrid grid = names();
+    for (std::vector<GridCell>& row : grid) row[0].mark = GridMark::none;
+    grid[0][0] = {"partitions touched, CPU time", Ink::dim};
+    for (const std::string& operation : operations) {
+      const std::string work = demand_path_of(operation_of_metric(operation));
+      add_column(grid, name_of(operation), [&](const PointRuns& runs) {
+        if (std::isnan(runs.mean(work + "/cpu_us"))) return std::string{"-"};
+        return fmt::format("{:.3g}, {}",
+                           std::round(10 * runs.mean(work + "/partitions_touched")) / 10,
+                           value_text_of(work + "/cpu_us", runs));
+      });
+    }
+    return grid;
+  }
+
+  bool is_above(const std::string& metric, double floor) const {
+    return std::ranges::any_of(r_.points,
+                               [&](const PointRuns& p) { return p.mean(metric) > floor; });
+  }
+
+  TextGrid names() const {
+    TextGrid grid(1, {GridCell{}});
+    for (const DetailedCell& cell : cells_) grid.push_back({cell.name});
+    return grid;
+  }
+
+  void add_column(TextGrid& grid, const std::string& heading,
+                  const std::function<std::string(const PointRuns&)>& text_of) const {
+    grid[0].push_back({heading, Ink::bold});
+    for (std::size_t i = 0; i < cells_.size(); ++i)
+      grid[i + 1].push_back({text_of(*cells_[i].runs)});
+  }
+
+  void add_metric(TextGrid& grid, const std::string& heading, const std::string& metric) const {
+    add_column(grid, heading, [&](const PointRuns& runs) { return value_text_of(metric, runs); });
+  }
+
+  std::string value_text_of(const std::string& metric, const PointRuns& runs) const {
+    const double value = runs.mean(metric);
+    if (std::isnan(value)) return "-";
+    if (dimension_of_metric(metric) == Dimension::bytes)
+      return readable_size(value, r_.criteria.notes.size_units);
+    const bool is_capped = metric == kDemandImbalance && is_imbalance_capped(runs.runs[0]->metrics);
+    const bool is_estimate = runs.mean(estimate_marker_of(metric)) > 0 && !std::isinf(value);
+    return (is_capped ? ">" : "") + format_table_value(metric, value) +
+           (is_estimate ? " (estimate)" : "");
+  }
+
+  /// "9.09% in 2.9h", or "rebuild in 3.5h".
+  static std::string moves_text(const PointRuns& runs) {
+    const double moved = runs.mean(kDataMoved);
+    std::string text = moved > 0 ? format_table_value(kDataMoved, moved) : "";
+    std::vector<std::string> times;
+    for (const TimedMove& move : kTimedMoves) {
+      if (!(runs.mean(move.time) > 0)) continue;
+      times.push_back(move_time_text(move, runs));
+      if (text.empty()) text = move.name;
+    }
+    if (times.empty()) return text.empty() ? "0%" : text;
+    return text + " in " + join_with_and(times);
+  }
+
+  const Ranking& r_;
+  std::vector<DetailedCell> cells_;
+};
 
 }  // namespace
 
+GridMark mark_of(const ScorecardCell& cell) {
+  if (cell.state == ScorecardCell::State::fails) return GridMark::fails;
+  if (cell.state == ScorecardCell::State::undecided) return GridMark::undecided;
+  if (!cell.holds()) return GridMark::none;
+  return cell.has_headroom() ? GridMark::holds : GridMark::tight;
+}
+
+GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell) {
+  GridCell shown{.text = text.cell_text(cell),
+                 .mark = cell.has_headroom() ? GridMark::none : mark_of(cell)};
+  const std::string after_errors = cell.holds() && cell.errors_before > 0 ? "*" : "";
+  const ResourceKind resource =
+      (cell.is_overloaded() ? cell.needs.highest_load() : cell.needs.highest()).resource;
+  if (text.shows_demand(cell) && resource != ResourceKind::cpu) {
+    shown.narrow_text = shown.text + after_errors;
+    shown.text += fmt::format(" {}", description_of(resource).label());
+  } else if (shown.text.ends_with(" errors") && cell.errors > kUsualFailures) {
+    shown.narrow_text =
+        cell.errors >= 0.01 ? fmt::format("{:.0f}% err", 100 * cell.errors) : "<1% err";
+  }
+  shown.text += after_errors;
+  return shown;
+}
+
 std::vector<std::string> demand_detail_metrics(const Scenario& scenario) {
-  std::vector<std::string> all{kMeanCpuDemand, kAddedPerDay, kHistoryDays};
+  std::vector<std::string> all{kMeanCpuDemand, kAddedPerDay, kHistoryDays, kStoredImbalance};
   for (const Operation& operation : scenario.operations()) {
     for (const char* work : {"/partitions_touched", "/replica_reads", "/replica_writes", "/cpu_us"})
       all.push_back(demand_path_of(escape_pointer_segment(operation.name)) + work);
@@ -102,33 +232,14 @@ std::vector<std::string> demand_detail_metrics(const Scenario& scenario) {
   return all;
 }
 
-TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> first_metrics) {
+std::vector<TextGrid> comparison_of_cells(const Ranking& ranking,
+                                          const std::vector<std::string>& featured) {
   constexpr std::size_t kMaxCells = 12;
-  const bool is_selection = ranking.criteria.omits_designs || ranking.criteria.omits_challenges;
-  if (!is_selection || ranking.points.empty() || ranking.points.size() > kMaxCells) return {};
-  std::vector<std::string> metrics = std::move(first_metrics);
-  add_detail_metrics(ranking, metrics);
-  TextGrid grid{{GridCell{}}, {GridCell{"result"}}};
-  for (const std::string& heading : column_headings(metrics)) grid.push_back({GridCell{heading}});
-  for (const DetailedCell& cell : cells_with_results(ranking)) {
-    grid[0].push_back({cell.name, Ink::bold});
-    grid[1].push_back({cell.result});
-    for (std::size_t m = 0; m < metrics.size(); ++m) {
-      const double value = cell.runs->mean(metrics[m]);
-      grid[2 + m].push_back({metrics[m] == kMaxStoredBytes || metrics[m] == kAddedPerDay
-                                 ? readable_bytes(value)
-                                 : format_table_value(metrics[m], value)});
-      if (metrics[m] == kPeakDemand && std::isfinite(value))
-        grid[2 + m].back().text = demand_text(value, bound_of_demand(*cell.runs, kPeakDemand));
-      const auto move = std::ranges::find(kTimedMoves, metrics[m], &TimedMove::time);
-      if (move != kTimedMoves.end()) grid[2 + m].back().text = move_time_text(*move, *cell.runs);
-      if (cell.runs->mean(estimate_marker_of(metrics[m])) > 0 && !std::isinf(value))
-        grid[2 + m].back().text += " (estimate)";
-      if (metrics[m] == kDemandImbalance && is_imbalance_capped(cell.runs->runs[0]->metrics))
-        grid[2 + m].back().text += " (capped)";
-    }
-  }
-  return grid;
+  const bool is_comparison = ranking.criteria.omits_designs || ranking.criteria.omits_challenges ||
+                             ranking.scorecards.size() > 1;
+  if (!is_comparison || ranking.points.empty() || ranking.points.size() > kMaxCells) return {};
+  const CellComparison cells{ranking};
+  return {cells.outcomes(), cells.further_metrics(featured), cells.work_by_operation()};
 }
 
 }  // namespace shardsim

@@ -9,12 +9,19 @@
 namespace shardsim {
 
 class Scenario;
+class ScorecardText;
 
-/// The main metrics of a few selected cells of scorecards: a column per cell, and a row per metric,
-/// `first_metrics` first. Empty without a selection, or if it has too many cells.
-TextGrid selected_cell_details(const Ranking& ranking, std::vector<std::string> first_metrics);
+GridMark mark_of(const ScorecardCell& cell);
+/// Its text for the terminal, with a mark unless it has headroom, and any resource but the CPU.
+GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell);
 
-/// The metrics of demand that it shows, which a sweep must keep.
+/// The tables that compare the few cells of a selection or a sweep: the outcome, imbalance, p99,
+/// errors and moves of each; further metrics, `featured` first; and the work of each operation.
+/// Empty for a whole scorecard, and for too many cells.
+std::vector<TextGrid> comparison_of_cells(const Ranking& ranking,
+                                          const std::vector<std::string>& featured);
+
+/// The metrics that these tables show, which a sweep must keep.
 std::vector<std::string> demand_detail_metrics(const Scenario& scenario);
 
 }  // namespace shardsim

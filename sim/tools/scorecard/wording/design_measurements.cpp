@@ -5,12 +5,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/scorecard/wording/design_price.h"
+#include "sim/tools/scorecard/wording/scorecard_text.h"
 
 namespace shardsim {
 
@@ -42,6 +44,8 @@ ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard
     const double value = point.mean(metric);
     if (std::isnan(value) || value <= highest.value) continue;
     highest = {value, format_table_value(metric, value), card.challenges[c]};
+    if (metric == kFullestNodeBytes)
+      highest.text = readable_size(value, ranking.criteria.notes.size_units);
     if (metric == kImbalance || metric == kMeanUtilization)
       add_demand_to_measurement(highest, metric, design.cells[c], point);
     for (const TimedMove& move : kTimedMoves) {
@@ -60,9 +64,9 @@ std::string move_time_text(const TimedMove& move, const PointRuns& point) {
   const double time_s = point.mean(move.time);
   if (std::isnan(time_s)) return "-";
   if (std::isinf(time_s)) return is_endless_move(move, first_run_of(point)) ? "never" : "stalled";
-  for (const auto& [unit, length] :
-       {std::pair{"d", 86400.0}, {"h", 3600.0}, {"m", 60.0}, {"s", 1.0}}) {
-    if (time_s >= 2 * length)
+  for (const auto& [unit, length, from] :
+       {std::tuple{"d", 86400.0, 2.0}, {"h", 3600.0, 1.0}, {"min", 60.0, 1.0}, {"s", 1.0, 1.0}}) {
+    if (time_s >= from * length)
       return fmt::format("{:.{}f}{}", time_s / length, time_s < 10 * length ? 1 : 0, unit);
   }
   return format_duration(time_s);
@@ -101,13 +105,16 @@ std::string measurements_legend(const std::vector<MeasurementRow>& rows) {
   return fmt::format("{}{}{}", fmt::join(parts, "; "), why.empty() ? "" : ", ", why);
 }
 
-std::string move_times_note(const Ranking& ranking) {
+std::string move_times_note(const Ranking& ranking, bool is_of_chosen) {
+  const Scorecard& card = ranking.scorecards[0];
   std::vector<std::string> ranges;
   MoveCauses causes;
   for (const TimedMove& move : kTimedMoves) {
     std::vector<const PointRuns*> points;
     for (const PointRuns& point : ranking.points) {
-      if (!(point.mean(move.time) > 0)) continue;
+      if (!(point.mean(move.time) > 0) ||
+          (is_of_chosen && without_challenge(point.values) != card.designs[card.chosen].values))
+        continue;
       points.push_back(&point);
       causes.add(move, first_run_of(point));
     }
@@ -119,9 +126,12 @@ std::string move_times_note(const Ranking& ranking) {
     ranges.push_back(fmt::format("{} {}", move.name, from == to ? to : from + " to " + to));
   }
   if (ranges.empty()) return {};
+  const bool is_one_of_several = is_of_chosen && card.designs.size() > 1;
   const std::string why = causes.text();
-  return fmt::format("Times of moves: {}{}{}", fmt::join(ranges, ", "), why.empty() ? "" : "; ",
-                     why);
+  return fmt::format(
+      "Times of moves{}: {}{}{}",
+      is_one_of_several ? " of \"" + ScorecardText{ranking, card}.name(card.chosen) + '"' : "",
+      fmt::join(ranges, ", "), why.empty() ? "" : "; ", why);
 }
 
 }  // namespace shardsim

@@ -33,10 +33,11 @@ std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Sc
 /// Says where these values are from, and what sets the times of moves.
 std::string measurements_legend(const std::vector<MeasurementRow>& rows);
 
-/// "45s", "31m", "2.5h", "12d", "stalled" or "never".
+/// "45s", "31min", "2.5h", "12d", "stalled" or "never".
 std::string move_time_text(const TimedMove& move, const PointRuns& point);
 
-/// The range of each kind of move's time over all points, and what sets them; empty without moves.
-std::string move_times_note(const Ranking& ranking);
+/// The range of each kind of move's time over all cells, or over those of the first scorecard's
+/// chosen design, and what sets them; empty without moves.
+std::string move_times_note(const Ranking& ranking, bool is_of_chosen);
 
 }  // namespace shardsim

@@ -18,6 +18,7 @@ namespace shardsim {
 namespace {
 
 constexpr const char* kDashboardFreshness = "/metrics/analytics/freshness_us/p99";
+constexpr const char* kTimeToAllFollowers = "/metrics/feed/watched/to_all_us";
 constexpr const char* kSaltedRequests = "/metrics/mitigations/salting/hot_requests";
 
 class PriceWriter {
@@ -27,25 +28,20 @@ class PriceWriter {
       : r_(ranking), card_(card), design_(card.designs[design]), names_(names) {}
 
   DesignPrice write() && {
-    const auto add = [&](void (PriceWriter::*add_parts)(), const char* kind) {
-      const std::size_t before = parts_.size();
-      (this->*add_parts)();
-      if (parts_.size() == before) unpaid_.emplace_back(kind);
-    };
-    const bool is_fresh =
-        std::ranges::all_of(design_.cells, &ScorecardCell::guarantees_fresh_reads);
-    add(&PriceWriter::add_stale_reads, is_fresh ? "no stale reads" : "fresh reads not guaranteed");
+    add_harms(true);
+    if (parts_.empty() &&
+        !std::ranges::all_of(design_.cells, &ScorecardCell::guarantees_fresh_reads))
+      parts_.emplace_back("fresh reads not guaranteed");
     add_harms(false);
     if (is_rate_limited()) {
       add_range(kRateLimitedShare, "rejected by key_rate_limit");
-      add(&PriceWriter::add_other_errors, "no other errors");
+      add_range(kOtherErrorShare, "other errors");
     }
-    add(&PriceWriter::add_lags, "no lag");
-    add(&PriceWriter::add_machines, "no extra machines");
+    add_lags();
+    add_machines();
     add_storage();
     if (add_highest(kSaltedRequests, "requests for salted keys"))
-      parts_.emplace_back("salted writes must be mergeable, like counters or appends");
-    if (!unpaid_.empty()) parts_.push_back(join_with_commas(unpaid_));
+      parts_.emplace_back("salted writes must be mergeable");
     return {std::move(items_), fmt::format("{}", fmt::join(parts_, "; "))};
   }
 
@@ -88,9 +84,6 @@ class PriceWriter {
     return std::ranges::any_of(
         design_.cells, [this](const auto& cell) { return mean(cell, kRateLimitedShare) > 0; });
   }
-  void add_other_errors() { add_range(kOtherErrorShare, "other errors"); }
-
-  void add_stale_reads() { add_harms(true); }
 
   void add_harms(bool of_stale_reads) {
     for (const Harm& harm : harms()) {
@@ -114,14 +107,14 @@ class PriceWriter {
         highest = std::fmax(highest, mean(cell, m.pointer));
       // A further lag adds to the price only if it is clearly longer.
       if ((1 - r_.criteria.matters) * highest <= stated) continue;
-      add_range(m.pointer, m.heading);
+      add_range(m.pointer, m.pointer == kTimeToAllFollowers ? "time to reach all followers" : m.heading);
       if (std::isfinite(highest)) stated = highest;
     }
     // A run that is shorter than a pane understates it.
     add_range(kDashboardFreshness, "p99 dashboard lag", "at least ");
   }
 
-  /// "1.80x that of "ring"", which has the least; empty if the difference is a tie.
+  /// "1.80x the storage of "ring"", which has the least; empty if the difference is a tie.
   std::string excess_over_rivals(const auto& amount_of, const char* what) const {
     const double own = amount_of(design_);
     double least = own;
@@ -140,14 +133,9 @@ class PriceWriter {
     const auto bytes = [&](const ScoredDesign& d) { return mean(d.cells[0], kMeanStoredBytes); };
     if (!(bytes(design_) > 0)) return;
     items_.push_back({kMeanStoredBytes, "storage per node", bytes(design_)});
-    std::vector<std::string> remarks{excess_over_rivals(bytes, "that")};
-    if (const auto fullest = add_highest(kFullestNodeBytes, "fullest node");
-        fullest && (1 - r_.criteria.matters) * fullest->value > bytes(design_))
-      remarks.push_back(fmt::format("max {} in \"{}\"", readable_bytes(fullest->value),
-                                    card_.challenges[fullest->challenge]));
-    std::erase(remarks, "");
-    parts_.push_back(fmt::format("{} stored per node{}", readable_bytes(bytes(design_)),
-                                 remarks.empty() ? "" : " (" + join_with_commas(remarks) + ")"));
+    add_highest(kFullestNodeBytes, "fullest node");
+    if (std::string excess = excess_over_rivals(bytes, "the storage"); !excess.empty())
+      parts_.push_back(std::move(excess));
   }
 
   void add_machines() {
@@ -176,7 +164,6 @@ class PriceWriter {
   std::span<const std::string> names_;
   std::vector<PriceItem> items_;
   std::vector<std::string> parts_;
-  std::vector<std::string> unpaid_;
 };
 
 }  // namespace

@@ -27,7 +27,7 @@ struct PriceItem {
 
 struct DesignPrice {
   std::vector<PriceItem> items{};  ///< those above zero
-  std::string text{};              ///< also names what the design does not pay
+  std::string text{};              ///< empty if it pays nothing
 };
 
 /// `names` are those of the scorecard's designs, as a sentence quotes them.

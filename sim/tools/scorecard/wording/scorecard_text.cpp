@@ -120,7 +120,7 @@ std::string assumed_load_line(const ProblemNotes& notes, const Scorecard& card) 
     if (!normal.is_overloaded()) return {};
     factor = std::fmin(factor, normal.run->metrics[kMeanCpuDemand]);
   }
-  if (!(factor > 1 && std::isfinite(factor))) return {};
+  if (!(factor > 1.05 && std::isfinite(factor))) return {};
   return fmt::format(
       "Assumed load: the problem's rate needs at least {:.1f}x the CPU of this cluster; --set "
       "rate=N states yours",
@@ -153,21 +153,26 @@ std::string ScorecardText::title() const {
 
 std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped) return "-";
-  const std::string mark = cell.is_screened ? "~" : "";
+  const bool has_bound = cell.needs.bound != DemandBound::none;
+  const std::string mark = cell.is_screened && shows_demand(cell) && !has_bound ? "~" : "";
   if (cell.state == ScorecardCell::State::undecided)
-    return "? " + demand_text(cell.demand(), cell.needs.bound);
+    return mark + demand_text(cell.demand(), cell.needs.bound);
   if (cell.is_overloaded()) return mark + load_demand_text(cell.needs);
-  if (!cell.holds() || !cell.point) return mark + cell.brief_reason;
+  if (!cell.holds() || !cell.point) return cell.brief_reason;
   if (!cell.is_applicable) return "n/a";
   if (r_.criteria.rank_by.empty()) return fmt::format("{}{}%", mark, whole_percent_used(cell));
   const double value = r_.points[*cell.point].mean(r_.metric);
   return std::isnan(value) ? "holds" : format_table_value(r_.metric, value);
 }
 
+bool ScorecardText::shows_demand(const ScorecardCell& cell) const {
+  return cell.is_overloaded() || cell.state == ScorecardCell::State::undecided ||
+         (cell.holds() && cell.point && cell.is_applicable && r_.criteria.rank_by.empty());
+}
+
 std::string ScorecardText::cell_reason(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped)
-    return r_.criteria.notes.is_quick ? "not run, because it does not decide (--quick)"
-                                      : "not run, because the design fails under normal load";
+    return "not run, because the design fails under normal load";
   const std::size_t seeds = cell.point ? r_.points[*cell.point].runs.size() : 0;
   if (seeds < 2 || cell.failed_seeds == 0) return reason_with_demand(cell);
   return fmt::format("{} ({} of {} seeds fail)", reason_with_demand(cell), cell.failed_seeds,
@@ -178,10 +183,7 @@ std::string_view ScorecardText::standing(std::size_t design) const {
   const ScoredDesign& d = card_.designs[design];
   if (d.cells[d.limiting].holds()) return d.has_headroom() ? "holds" : "tight";
   if (!challenges_in_state(d, ScorecardCell::State::fails).empty()) return "fails";
-  return r_.criteria.notes.is_quick &&
-                 challenges_in_state(d, ScorecardCell::State::no_result).empty()
-             ? "skipped"
-             : "unknown";
+  return d.cells[d.limiting].state == ScorecardCell::State::undecided ? "undecided" : "unknown";
 }
 
 std::string ScorecardText::legend() const {
@@ -198,8 +200,7 @@ std::string ScorecardText::legend() const {
   const auto has_screened_cell = [](const ScoredDesign& design) {
     return std::ranges::any_of(design.cells, &ScorecardCell::is_screened);
   };
-  if (std::ranges::any_of(card_.designs, has_screened_cell))
-    text += "; ~ from a short run, as are its measurements and price";
+  if (std::ranges::any_of(card_.designs, has_screened_cell)) text += "; ~ estimated by a short run";
   std::vector<std::string> wanted;
   if (!r_.criteria.objective.empty()) wanted.push_back(slo_list_text(r_.criteria.objective));
   if (!by_metric) wanted.push_back(fmt::format("{:g}% headroom", 100 * r_.criteria.notes.headroom));
@@ -273,12 +274,19 @@ std::string ScorecardText::describe_failure(std::size_t design) const {
 
 std::string ScorecardText::recommendation() const {
   const std::string& chosen = quoted_[card_.chosen];
-  const std::string headroom = describe_headroom(card_.chosen);
+  const ScoredDesign& design = card_.designs[card_.chosen];
+  const ScorecardCell& worst = design.cells[design.limiting];
   const bool is_tight = card_.result == Scorecard::Result::tight;
+  const std::string headroom = is_tight || worst.needs.highest().resource != ResourceKind::cpu
+                                   ? describe_headroom(card_.chosen)
+                                   : headroom_text(worst);
   if (card_.designs.size() == 1) {
     return fmt::format("{} holds in {}, {}with {}", capitalized(chosen), scope(),
                        is_tight ? "but is tight, " : "", headroom);
   }
+  const bool is_partial = r_.criteria.omits_challenges || card_.challenges.size() == 1 ||
+                          !r_.criteria.notes.impossible_challenges.empty();
+  const std::string holds = is_partial ? "holds in " + scope() : "holds";
   const std::vector<std::size_t> holding = designs_that_hold();
   const char* const which = holding.size() == 1 && !r_.criteria.notes.is_quick ? "only"
                             : is_tight                                         ? "least loaded"
@@ -287,19 +295,31 @@ std::string ScorecardText::recommendation() const {
         return is_simpler_than_chosen(d) && card_.designs[d].has_headroom() &&
                card_.designs[d].leaves_new_nodes_idle();
       })) {
-    return fmt::format(
-        "Recommended: {}, the simplest {} that holds in {} and uses new nodes, with {}", chosen,
-        noun_, scope(), headroom);
+    return fmt::format("Recommended: {}, the simplest {} that {} and uses new nodes, with {}",
+                       chosen, noun_, holds, headroom);
   }
   const bool follows_tight = !is_tight && std::ranges::any_of(card_.order, [&](std::size_t d) {
     return is_simpler_than_chosen(d) && standing(d) != "fails" && standing(d) != "unknown";
   });
   return fmt::format(
-      "Recommended{}: {}, the {} {} that holds in {}{} {}", is_tight ? ", but tight" : "", chosen,
-      which, noun_, scope(),
+      "Recommended{}: {}, the {} {} that {}{} {}", is_tight ? ", but tight" : "", chosen, which,
+      noun_, holds,
       follows_tight ? fmt::format(" with {:g}% to spare; it has", 100 * r_.criteria.notes.headroom)
                     : ", with",
       headroom);
+}
+
+/// In a single challenge, the simplest design that holds says little about the others.
+std::string ScorecardText::least_load_line() const {
+  const std::vector<std::size_t> holding = designs_that_hold();
+  if (card_.challenges.size() > 1 || holding.size() < 2) return {};
+  const auto cell = [this](std::size_t d) -> const auto& { return card_.designs[d].cells[0]; };
+  const std::size_t least =
+      std::ranges::min(holding, {}, [&](std::size_t d) { return cell(d).demand(); });
+  if (whole_percent_used(cell(least)) == whole_percent_used(cell(card_.chosen)))
+    return fmt::format("Least load: no {} needs less", noun_);
+  return fmt::format("Least load: {}, with {} against {}%", quoted_[least],
+                     peak_resource_text(cell(least).needs), whole_percent_used(cell(card_.chosen)));
 }
 
 std::string ScorecardText::other_designs_line() const {
@@ -342,9 +362,14 @@ std::string ScorecardText::reason_line() const {
            " under other seeds";
   if (design.cells[design.limiting].holds()) return subject + "has " + describe_headroom(rival);
   ScorecardCell cell = design.cells[design.limiting];
+  if (cell.state == ScorecardCell::State::undecided)
+    return fmt::format("{}lacks headroom in {} ({}, by a short run)", subject,
+                       challenge_list({design.limiting}), peak_resource_text(cell.needs));
   if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);
   cell.reason = cell.reason.substr(0, cell.reason.find(", and "));
-  return fmt::format("{}fails in {}, where {}", subject, challenge_list({design.limiting}),
+  const bool has_meaning = cell.strength.is_of_workload && !cell.strength.meaning.empty();
+  return fmt::format("{}fails in {}, where {}{}", subject, challenge_list({design.limiting}),
+                     has_meaning ? cell.strength.clause() + ", and " : "",
                      cell_reason(with_cause_as_reason(cell)));
 }
 
@@ -400,7 +425,8 @@ std::string ScorecardText::missing_results_line() const {
   return unknown.empty() ? "" : "Not judged, because a run has no result: " + design_list(unknown);
 }
 
-std::vector<std::string> ScorecardText::verdict() const {
+std::vector<std::string> ScorecardText::verdict(VerdictForm form) const {
+  const bool is_standalone = form == VerdictForm::standalone;
   std::vector<std::string> lines;
   const std::string& chosen = quoted_[card_.chosen];
   if (card_.result == Scorecard::Result::by_metric) {
@@ -410,9 +436,11 @@ std::vector<std::string> ScorecardText::verdict() const {
              failing.empty() ? "" : "Fails a challenge, so ranked last: " + design_list(failing)};
   } else if (card_.result != Scorecard::Result::none_holds) {
     lines = {recommendation(),
-             adapting_line(),
-             other_designs_line(),
+             is_standalone ? other_designs_line() : "",
              reason_line(),
+             breaking_point_line(r_.criteria.notes, card_, quoted_),
+             least_load_line(),
+             adapting_line(),
              seed_checks_line(card_, quoted_),
              hot_key_in_outage_line(r_.criteria.notes, quoted_[card_.chosen]),
              join_relief_line(card_.designs[card_.chosen].relief()),
@@ -433,9 +461,9 @@ std::vector<std::string> ScorecardText::verdict() const {
              fmt::format("Closest: {} {}", chosen, describe_failure(card_.chosen)),
              unranked_rivals_line(card_, quoted_)};
   }
-  lines.insert(lines.end(),
-               {assumed_load_line(r_.criteria.notes, card_), cache_count_line(card_),
-                breaking_point_line(r_.criteria.notes, card_, quoted_), strengths_line(card_)});
+  if (!card_.recommends()) lines.push_back(breaking_point_line(r_.criteria.notes, card_, quoted_));
+  lines.insert(lines.end(), {assumed_load_line(r_.criteria.notes, card_), cache_count_line(card_),
+                             strengths_line(card_, is_standalone)});
   for (const ScorecardCell& cell : card_.designs[card_.chosen].cells) lines.push_back(cell.cause);
   lines.push_back(missing_results_line());
   // Each scorecard is also exported alone.
@@ -450,10 +478,12 @@ DesignPrice ScorecardText::price(std::size_t design) const {
 
 std::vector<std::string> ScorecardText::price_lines() const {
   if (card_.result == Scorecard::Result::none_holds) return {};
-  if (card_.result != Scorecard::Result::by_metric) return {"Price: " + price(card_.chosen).text};
+  const bool is_of_each = card_.result == Scorecard::Result::by_metric;
   std::vector<std::string> lines;
-  for (const std::size_t d : designs_that_hold())
-    lines.push_back(fmt::format("Price of {}: {}", quoted_[d], price(d).text));
+  for (const std::size_t d : is_of_each ? designs_that_hold() : std::vector{card_.chosen}) {
+    if (const std::string text = price(d).text; !text.empty())
+      lines.push_back(fmt::format("Price{}: {}", is_of_each ? " of " + quoted_[d] : "", text));
+  }
   return lines;
 }
 
@@ -489,23 +519,29 @@ std::string changing_recommendation_line(const Ranking& ranking) {
                                                    : " from " + titles.front() + " to " +
                                                          titles.back().substr(shared)));
   }
-  return fmt::format("Recommended: {}", fmt::join(parts, "; "));
+  const bool is_partial = ranking.criteria.omits_challenges;
+  return fmt::format("Recommended{}: {}", is_partial ? " in the selected challenges" : "",
+                     fmt::join(parts, "; "));
 }
 
-RankingLines scorecard_lines(const Ranking& ranking) {
+RankingLines scorecard_lines(const Ranking& ranking, VerdictForm form) {
   RankingLines written{{}, {ranking.metric}};
   for (const Scorecard& card : ranking.scorecards) {
     const ScorecardText text{ranking, card};
     const std::string prefix = text.title().empty() ? "" : "[" + text.title() + "] ";
-    const std::vector<std::string> verdict = text.verdict();
-    for (const std::string& line : verdict) {
-      if (std::ranges::count(ranking.criteria.notes.lines, line) > 0) continue;
-      written.lines.push_back({RankingLine::Kind::verdict, prefix + line});
-      // The price follows the line that names its design.
-      if (&line != verdict.data()) continue;
-      for (const std::string& price : text.price_lines())
-        written.lines.push_back({RankingLine::Kind::trade_off, prefix + price});
+    std::vector<RankingLine> lines;
+    for (const std::string& line : text.verdict(form)) {
+      if (std::ranges::count(ranking.criteria.notes.lines, line) == 0)
+        lines.push_back({RankingLine::Kind::verdict, line});
     }
+    // The price follows the line that names its design, or the reasons for that choice.
+    auto at = std::find_if(lines.begin() + 1, lines.end(), [&](const RankingLine& line) {
+      return form == VerdictForm::standalone ||
+             !(line.text.starts_with("Reason: ") || line.text.starts_with("Simpler: "));
+    });
+    for (const std::string& price : text.price_lines())
+      at = std::next(lines.insert(at, {RankingLine::Kind::trade_off, price}));
+    for (const RankingLine& line : lines) written.lines.push_back({line.kind, prefix + line.text});
   }
   for (const std::string& line : ranking.criteria.notes.lines)
     written.lines.push_back({RankingLine::Kind::verdict, line});

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
@@ -12,6 +13,9 @@
 
 namespace shardsim {
 
+/// A verdict that follows the terminal's tables omits what they show.
+enum class VerdictForm : std::uint8_t { standalone, after_tables };
+
 /// The words for a scorecard, which are the same in every output. It refers to its arguments.
 class ScorecardText {
  public:
@@ -22,12 +26,13 @@ class ScorecardText {
   const std::string& name(std::size_t design) const { return names_[design]; }
   /// "34%", the value of `rank_by`, "30% errors" or "-".
   std::string cell_text(const ScorecardCell& cell) const;
+  bool shows_demand(const ScorecardCell& cell) const;  ///< in cell_text()
   /// The full reason, with the number of seeds that fail; empty if the design holds.
   std::string cell_reason(const ScorecardCell& cell) const;
-  /// "holds", "tight", "fails", "skipped" by --quick, or "unknown" if only results are missing.
+  /// "holds", "tight", "fails", "undecided" by --quick, or "unknown" if only results are missing.
   std::string_view standing(std::size_t design) const;
   std::string legend() const;  ///< what the cells show
-  std::vector<std::string> verdict() const;
+  std::vector<std::string> verdict(VerdictForm form = VerdictForm::standalone) const;
   /// A line for the recommended design or, under `rank_by`, for each that holds.
   std::vector<std::string> price_lines() const;
   DesignPrice price(std::size_t design) const;
@@ -41,6 +46,7 @@ class ScorecardText {
   std::string describe_failure(std::size_t design) const;
   std::string recommendation() const;
   std::string other_designs_line() const;
+  std::string least_load_line() const;
   bool is_simpler_than_chosen(std::size_t design) const;
   std::string reason_line() const;
   std::string adapting_line() const;
@@ -64,7 +70,7 @@ std::string_view cell_state_name(ScorecardCell::State state);
 std::string changing_recommendation_line(const Ranking& ranking);
 
 /// The verdicts and prices of all scorecards, for ranking_lines().
-RankingLines scorecard_lines(const Ranking& ranking);
+RankingLines scorecard_lines(const Ranking& ranking, VerdictForm form = VerdictForm::standalone);
 
 /// Whether a single run holds in its challenge; empty if it has none.
 std::string challenge_run_line(const RunRecord& run);

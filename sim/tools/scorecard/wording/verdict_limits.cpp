@@ -21,20 +21,22 @@ std::string failed_batches_clause(const BreakingPoint& point, const Scorecard& c
   const auto failed = std::ranges::find(card.challenges, point.failed_with_batches);
   if (failed == card.challenges.end()) return {};
   const bool is_new = design.cells.begin()[failed - card.challenges.begin()].has_headroom();
-  return fmt::format("; batched writes (write_batch={}) {} \"{}\"", point.failed_write_batch,
-                     is_new ? "save it there, but it then falls short in" : "are not enough in",
-                     *failed);
+  return fmt::format("; write_batch={} {} \"{}\"", point.failed_write_batch,
+                     is_new ? "saves it there, but not in" : "is not enough in", *failed);
 }
 
 }  // namespace
 
-std::string strengths_line(const Scorecard& card) {
+std::string strengths_line(const Scorecard& card, bool has_details) {
   std::vector<std::string> texts;
-  for (const ScorecardCell& cell : card.designs[card.chosen].cells)
-    append_unique(texts, cell.strength.text);
+  for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
+    const ChallengeStrength& own = cell.strength;
+    append_unique(texts, has_details ? own.text : own.name.empty() ? "" : own.assignment());
+  }
   std::erase(texts, "");
   if (texts.empty()) return {};
-  return fmt::format("Strengths{}: {}", card.challenges.size() > 1 ? ", tested one at a time" : "",
+  return fmt::format("Strengths{}: {}",
+                     has_details && card.challenges.size() > 1 ? ", tested one at a time" : "",
                      join_with_commas(texts));
 }
 
@@ -44,26 +46,26 @@ std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card
   const BreakingPoint& point = *notes.breaking_point;
   const auto design = std::ranges::find(card.designs, point.design, &ScoredDesign::values);
   if (design == card.designs.end()) return {};
-  std::vector<std::string> clauses;
-  std::vector<std::string> options;
-  for (const ChallengeStrength& strength : point.strengths) {
-    clauses.push_back(strength.clause(point.is_lower_bound ? "" : "up to "));
-    options.push_back("--set " + strength.assignment());
-  }
+  std::vector<std::string> assignments;
+  for (const ChallengeStrength& strength : point.strengths)
+    assignments.push_back(strength.assignment());
   std::vector<std::string> ways;
-  if (!clauses.empty())
-    ways.push_back(fmt::format("if {}{} ({})", join_with_and(clauses),
-                               clauses.size() > 1 ? ", each alone" : "", fmt::join(options, " ")));
-  if (point.cores > 0) ways.push_back(fmt::format("with {} cores per node", point.cores));
-  if (point.write_batch > 0)
-    ways.push_back(fmt::format("with batched writes (--set write_batch={})", point.write_batch));
+  if (assignments.size() == 1) {
+    ways.push_back(fmt::format("if {} ({})",
+                               point.strengths[0].clause(point.is_lower_bound ? "" : "up to "),
+                               assignments[0]));
+  } else if (!assignments.empty()) {
+    ways.push_back(fmt::format("{} {}, each alone", point.is_lower_bound ? "with" : "up to",
+                               join_with_and(assignments)));
+  }
+  if (point.cores > 0) ways.push_back(fmt::format("with cores={}", point.cores));
+  if (point.write_batch > 0) ways.push_back(fmt::format("with write_batch={}", point.write_batch));
   const bool is_simpler =
       card.recommends() && design->complexity < card.designs[card.chosen].complexity;
-  return fmt::format(
-      "{}: {} {}suffices {}{}{}", is_simpler ? "Simpler" : "Limit",
-      names.begin()[design - card.designs.begin()], point.is_lower_bound ? "still " : "",
-      fmt::join(ways, ", or "), failed_batches_clause(point, card, *design),
-      notes.large_keys_store_more ? "; a lasting large key also fills a disk (see `largest`)" : "");
+  return fmt::format("{}: {} {}suffices {}{}", is_simpler ? "Simpler" : "Limit",
+                     names.begin()[design - card.designs.begin()],
+                     point.is_lower_bound ? "still " : "", fmt::join(ways, ", or "),
+                     failed_batches_clause(point, card, *design));
 }
 
 std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
@@ -80,7 +82,7 @@ std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
                                 : fmt::format("a hot key loads one {}", resource.noun);
   return fmt::format(
       "Growth: more nodes stop helping at {} {:.2g}x this load, because {} in \"{}\" (measured on "
-      "{} nodes; strengths stay shares of the load){}",
+      "{} nodes){}",
       limit.is_lower_bound ? "no less than" : "about", limit.load_factor, cause, limit.challenge,
       limit.nodes,
       limit.failing_nodes > 0

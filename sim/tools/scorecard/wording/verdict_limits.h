@@ -10,7 +10,8 @@
 
 namespace shardsim {
 
-std::string strengths_line(const Scorecard& card);
+/// With details, it also has their rates and bounds, and the challenges without a named strength.
+std::string strengths_line(const Scorecard& card, bool has_details);
 std::string breaking_point_line(const ProblemNotes& notes, const Scorecard& card,
                                 std::span<const std::string> names);
 

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/tools/runs/assumptions.h"
+#include "sim/tools/runs/setup_settings.h"
+
+namespace shardsim {
+
+/// The service times that the user has not stated. Those with a large share of the CPU time in
+/// `run` are decisive, and show that share.
+std::vector<Assumption> assumed_costs(const SetupSettings& setup, const MetricValues& run);
+
+/// The metrics of `run` that it needs.
+std::vector<std::string> cost_share_metrics();
+
+}  // namespace shardsim
