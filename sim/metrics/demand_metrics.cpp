@@ -108,6 +108,10 @@ void describe_demand_by_origin(const Demand& demand, MetricSink& sink) {
 
 }  // namespace
 
+std::string cost_share_metric(std::string_view cost) {
+  return "/metrics/demand/costs/" + std::string{cost} + "/cpu_fraction";
+}
+
 void describe_demand(const Demand& demand, MetricSink& sink) {
   describe_peak_demand(demand, sink);
   sink.number("max_over_mean", demand.imbalance,

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/cluster/work_counters.h"
@@ -59,6 +60,9 @@ struct Demand {
   double written_bytes_per_s{kUnknown};  ///< of the node that writes the most
   double resident_bytes{kUnknown};       ///< the most ResidentMemory on any node
 };
+
+/// The metric with the share of one of kServiceCostNames in the CPU time.
+std::string cost_share_metric(std::string_view cost);
 
 /// Emits the members of `demand`.
 void describe_demand(const Demand& demand, MetricSink& sink);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster.h"
+#include "sim/engine/portable_math.h"
 
 namespace shardsim {
 
@@ -49,7 +50,7 @@ ResourceEstimate estimate_from(const std::vector<InstanceLoad>& loads, double me
   all.interval.min = all.min_mean;
   // Any instance may read too high, so the lower end needs a correction for their number.
   const double errors_of_any =
-      std::sqrt(kErrorsInInterval * kErrorsInInterval + 2 * std::log(count));
+      std::sqrt(kErrorsInInterval * kErrorsInInterval + 2 * portable::log(count));
   double spread = 0;
   for (const InstanceLoad& load : loads) {
     const double error = std::sqrt(load.variance);

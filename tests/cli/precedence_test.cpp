@@ -184,9 +184,9 @@ TEST_F(Precedence, HeaderTellsGivenFromAssumedAndOmitsWhatAFileReplaces) {
   const Spoken said = say({"run", "video", "--design", "by video", "--challenge", "normal", "--set",
                            "shards=2", "--set", "rate=100", "--set", "challenge.min_requests=0",
                            "--set", "mix.upload=50%", "--set", "video.catalog.file=videos.csv"});
-  EXPECT_TRUE(has_printed(said, "given: shards=2, rate=100, video.catalog.file="));
+  EXPECT_TRUE(has_printed(said, "given: shards=2, video.catalog.file="));
   EXPECT_TRUE(has_printed(said, "33.7% upload"));
-  EXPECT_TRUE(has_printed(said, "assumed: cores=1,"));
+  EXPECT_TRUE(has_printed(said, "unlimited disks"));
   EXPECT_TRUE(has_printed(said, "for 2 replica sets, add"));
   for (const char* replaced : {"zipf", "videos=", "nodes=", "1.00m keys"})
     EXPECT_FALSE(has_printed(said, replaced));

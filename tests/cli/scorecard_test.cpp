@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <regex>
 #include <set>
 
 #include "tests/cli/config_commands.h"
@@ -50,8 +51,9 @@ class ScorecardCommand : public testing::Test {
 TEST_F(ScorecardCommand, SelectedCellShowsItsMetricsEvenIfItFails) {
   const Spoken said =
       run_with({"--design", "modulo", "--challenge", "join", "--rank-by", "storage imbalance"});
-  EXPECT_TRUE(has_printed(said, "result fails storage imbalance 1."));
-  EXPECT_TRUE(has_printed(said, "data moved 8"));
+  EXPECT_TRUE(has_printed(said, "imbalance data moved"));
+  EXPECT_TRUE(std::regex_search(said.out, std::regex{R"(modulo +moves 8.* 1\.\d+x +8\d\.\d% in )"}))
+      << said.out;
 }
 
 TEST_F(ScorecardCommand, SweptSettingOfTheDesignsReplacesThem) {
@@ -192,7 +194,7 @@ TEST_F(ScorecardCommand, ElectionFailsADesignOnlyIfTheTimeToAdaptIsFixed) {
       "--set",       "clients.timeout=100ms"};
   const Spoken derived = run_with(options);
   EXPECT_TRUE(has_printed(derived, R"("jump" holds in "crash")"));
-  EXPECT_TRUE(has_printed(derived, "time to adapt: 3.10s"));
+  EXPECT_TRUE(has_printed(derived, "time to adapt 3.10s"));
 
   options.insert(options.end(), {"--set", "challenges.crash.adapt=100ms"});
   const Spoken fixed = run_with(options);
@@ -271,17 +273,17 @@ TEST_F(ScorecardCommand, LimitOnRunsCountsDesignsAndChallenges) {
   EXPECT_TRUE(has_printed(say({"run", "kv_store", "--seeds", "10000"}), "makes 700000 runs"));
 }
 
-TEST_F(ScorecardCommand, PriceDeniesStaleReadsOnlyIfTheSettingsExcludeThem) {
+TEST_F(ScorecardCommand, PriceWarnsOfStaleReadsUnlessTheSettingsExcludeThem) {
   const auto price_with = [](const std::vector<std::string>& settings) {
     std::vector<std::string> options{"--design", "jump",       "--challenge", "normal",
                                      "--set",    "replicas=3", "--set",       R"(mix={"get": 1})"};
     for (const std::string& setting : settings) options.insert(options.end(), {"--set", setting});
     return run_with(options);
   };
-  EXPECT_TRUE(has_printed(price_with({"consistency=QUORUM"}), "no stale reads"));
+  EXPECT_FALSE(has_printed(price_with({"consistency=QUORUM"}), "price"));
   EXPECT_TRUE(has_printed(price_with({"consistency.reads=ONE"}), "fresh reads not guaranteed"));
   EXPECT_TRUE(has_printed(price_with({"mitigations=front_cache"}), "fresh reads not guaranteed"));
-  EXPECT_TRUE(has_printed(price_with({"system=video", "video.by_tag=global"}), "no stale reads"));
+  EXPECT_FALSE(has_printed(price_with({"system=video", "video.by_tag=global"}), "price"));
   EXPECT_TRUE(has_printed(price_with({"system=video", "video.by_tag=async"}),
                           "fresh reads not guaranteed"));
 }
@@ -290,8 +292,8 @@ TEST_F(ScorecardCommand, FlushIsNotApplicableToADesignWithoutACache) {
   const Spoken said = run_with(
       {"--set", R"(challenges={"flush": {"events": [{"flush_caches": ["all"]}]}})", "--set",
        R"(designs={"plain": {}, "cached": {"mitigations": "front_cache", "store": {"caches": {}}}})"});
-  EXPECT_TRUE(has_printed(said, "flush n/a "));
-  EXPECT_TRUE(has_printed(said, "the 1 applicable challenge,"));
+  EXPECT_TRUE(has_printed(said, "plain 11% n/a"));
+  EXPECT_TRUE(has_printed(said, "n/a it has no cache"));
   const auto designs =
       nlohmann::json::parse(read_entire_file("results/c/summary.json"))["scorecards"][0]["designs"];
   EXPECT_EQ(designs[0]["cells"][1]["state"], "holds");

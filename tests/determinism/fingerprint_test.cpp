@@ -150,7 +150,13 @@ constexpr const char* kBoostDistributionsConfig = R"({
                 "value_size": { "poisson": "1KiB" } }
 })";
 
-/// The fingerprints of every `step`-th built-in scenario and of the two inline configs above.
+/// Ends when its confidence interval decides.
+constexpr const char* kShortRunConfig = R"({
+  "name": "short", "cluster": { "nodes": 12 }, "workload": { "arrivals": { "rate": "30k/s" } },
+  "challenge": { "at": "1ms", "adapt": "3ms", "demand_threshold": 0.8 }
+})";
+
+/// The fingerprints of every `step`-th built-in scenario and of the inline configs above.
 std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step,
                                                              Comparisons comparisons) {
   std::vector<std::pair<std::string, ConfigFile>> configs;
@@ -168,6 +174,7 @@ std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step,
                        config_from_text(kFaultyClusterConfig, "troubled", {}, built_in()));
   configs.emplace_back("drawn",
                        config_from_text(kBoostDistributionsConfig, "drawn", {}, built_in()));
+  configs.emplace_back("short", config_from_text(kShortRunConfig, "short", {}, built_in()));
   return fingerprints(configs, comparisons);
 }
 

@@ -168,6 +168,12 @@ class ComparedDesigns(CommandTest):
         self.assertEqual([card["recommended"] for card in cards], ["device", "short"])
         self.assertIn('"short" at retention 1d', self.words("run", config, *selection, **LIGHT, **SHORT))
 
+    def test_small_keys_never_pass_for_one_large_key(self):
+        problem = TINY | {"challenges": {"join": {"events": [{"add_nodes": 2}]}}}
+        for seed in (1, 2, 3):
+            moved = self.cell(problem, "plain", "join", strategy="modulo", seed=seed)["challenge"]
+            self.assertEqual((moved["failure"], moved["judged_moved_over_all"]), ("data_moved", moved["moved_over_all"]))
+
 
 if __name__ == "__main__":
     main()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Goal: short runs, shared samples and reused cells save time, and change no answer.
+"""Goal: quick searches, shared samples and reused cells save time, and change no answer.
 
 Method: comparisons with full runs in other processes, under seed 1, so there are no false positives. On four cores,
 normal load takes 10% of a node, and a hot key of strength s adds 0.6 s."""
@@ -14,10 +14,6 @@ PROBLEM = TINY | {
 FOUR_CORES = {"cores": 4, "rate": 2400}
 
 
-def screened_challenges(design):
-    return [cell["challenge"] for cell in design["cells"] if cell.get("screened")]
-
-
 class Shortcuts(CommandTest):
     def stored(self, cell):
         return json.loads((self.folder / "r" / cell["file"]).read_text())
@@ -26,36 +22,6 @@ class Shortcuts(CommandTest):
         self.say("run", f"r/{cell['file']}", "--out=again.json")
         again = json.loads((self.folder / "again.json").read_text())
         self.assertEqual(again["metrics_hash"], self.stored(cell)["metrics_hash"], cell["file"])
-
-    def test_rejection_worst_cell_and_timed_challenge_run_in_full(self):
-        quick = self.card(PROBLEM, "--quick", **FOUR_CORES)
-        plain, fast = quick["designs"]
-        self.assertEqual((screened_challenges(plain), screened_challenges(fast)), (["normal"], ["normal", "peak"]))
-        self.assertRegex(fast["cells"][0]["text"], r"^~\d+%$")
-        self.assertEqual(self.stored(fast["cells"][0])["config"]["challenge"]["window"], "250ms")
-        self.assert_rerun_is_identical(fast["cells"][0])
-        full = self.card(PROBLEM, **FOUR_CORES)["designs"][1]
-        self.assertEqual((full["headroom"], screened_challenges(full)), (fast["headroom"], []))
-
-    def test_cell_near_the_threshold_runs_in_full(self):
-        card = self.card(PROBLEM, "--quick", hot="25%", headroom="65%", **FOUR_CORES)
-        self.assertEqual((card["recommended"], screened_challenges(card["designs"][0])), ("plain", ["normal"]))
-
-    def test_every_cell_runs_in_full_if_nothing_has_headroom(self):
-        card = self.card(PROBLEM, "--quick", headroom="75%", **FOUR_CORES)
-        self.assertEqual(card["result"], "tight")
-        self.assertEqual([screened_challenges(design) for design in card["designs"]], [[], []])
-
-    def test_short_run_after_a_leave_shows_the_finished_move(self):
-        leave = {"events": [{"remove_random": 1}], "store": {"rebalance": {"instant": True}}}
-        problem = PROBLEM | {"challenges": {"after leave": leave, "peak": {"rate_factor": 3}}}
-        cell = self.card(problem, "--quick", strategy="ring", cores=8, rate=4800)["designs"][0]["cells"][1]
-        self.assertEqual((cell["screened"], cell["streaming"]), (True, False))
-
-    def test_expectation_is_judged_on_a_full_run(self):
-        expect = [{"metric": "challenge.holds", "of": {"/name": "fast", "/challenge/name": "peak"}, "equals": 1}]
-        card = self.card(PROBLEM | {"expect": expect}, "--quick", **FOUR_CORES)
-        self.assertEqual(screened_challenges(card["designs"][1]), ["normal"])
 
     def test_files_do_not_depend_on_the_threads(self):
         for options in (["--quick"], ["--over=hot=50%,200%"]):
@@ -86,7 +52,8 @@ class Shortcuts(CommandTest):
             sized = design["sized"]
             self.assertEqual((sized["nodes"], sized["normal_nodes"], sized["challenge"]), (15, 6, "peak"))
             self.assertEqual(sized["estimate"], design is quick)
-        self.assertTrue(all(trial["screened"] for trial in quick["trials"]))
+        full_runs = [{t["challenge"] for t in d["trials"] if t["nodes"] == 15 and not t["screened"]} for d in (quick, full)]
+        self.assertEqual(full_runs, [{"peak"}, {"normal", "peak", "night"}])
         text = self.words("capacity", problem, "--fewest-nodes", "--quick", "--design=plain", cores=4, rate=14000)
         self.assertIn('limited by CPU in "peak" (estimate)', text)
         self.assertNotIn("minimum", text)
@@ -119,11 +86,6 @@ class Shortcuts(CommandTest):
                                      slo=["rebalance.rebuild.time_s < 5m"])
             self.assert_within(sized["nodes"], 77, 0.25)
 
-    def test_timed_change_of_the_system_is_never_screened(self):
-        text = self.say("capacity", "video", "--json", "--fewest-nodes", "--quick", "--design=global indexes",
-                        "--challenge=normal", rate="40k", cores=8, rising={"at": "200ms", "over": "0s"})
-        self.assertFalse(any(trial["screened"] for trial in json.loads(text)["strategies"][0]["trials"]))
-
     def test_sizing_gives_up_early_if_scatter_gathers_saturate_every_node(self):
         # 6,000 lists/s at 500 us need three cores of every node, at any size.
         for options in (["--quick"], []):
@@ -133,18 +95,6 @@ class Shortcuts(CommandTest):
 
     def test_quick_capacity_needs_a_load_to_size_for(self):
         self.assertIn("--fewest-nodes", self.say("capacity", PROBLEM, "--quick", status=2))
-
-    def test_stated_times_and_pauses_are_never_shortened(self):
-        for settings in ({"challenge.at": "1s"}, {"cluster.node.pauses": {"every": "10s", "length": "10ms"}}):
-            card = self.card(PROBLEM, "--quick", **FOUR_CORES, **settings)
-            self.assertEqual([screened_challenges(design) for design in card["designs"]], [[], []])
-
-    def test_worst_cell_runs_in_full_under_every_seed(self):
-        card = self.card(PROBLEM, "--quick", "--seeds=3", **FOUR_CORES)
-        self.assertEqual(screened_challenges(card["designs"][1]), ["normal", "peak"])
-        self.assertIn(",screened,demand.", (self.folder / "r/index.csv").read_text().splitlines()[0])
-        self.assertIn('Recommended: "fast"',
-                      self.words("sweep", PROBLEM, "--quick", "--seeds=3", "--merge", "--out=r", **FOUR_CORES))
 
     def test_cell_that_a_swept_strength_does_not_change_is_simulated_once(self):
         cells = [card["designs"][0]["cells"] for card in self.cards(PROBLEM, "--over=hot=50%,200%")]

@@ -20,9 +20,10 @@ struct SampledPartitionKey {
 std::vector<SampledPartitionKey> group_by_partition_key(const KeyScheme& scheme,
                                                         std::span<const Key> records) {
   std::map<std::uint64_t, SampledPartitionKey> by_hash;
-  for (const Key& record : records)
-    ++by_hash.try_emplace(scheme.partition_key(record).hash, SampledPartitionKey{record})
-          .first->second.records;
+  for (const Key& record : records) {
+    const Key key = scheme.is_composite_key() ? scheme.partition_key(record) : record;
+    ++by_hash.try_emplace(key.hash, SampledPartitionKey{record}).first->second.records;
+  }
   std::vector<SampledPartitionKey> keys;
   for (const auto& [hash, key] : by_hash) keys.push_back(key);
   std::ranges::stable_sort(keys, std::greater<>{}, &SampledPartitionKey::records);

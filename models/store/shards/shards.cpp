@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <utility>
 
 #include "models/placement/dedicated_replica_sets.h"
@@ -9,6 +10,7 @@
 #include "models/placement/movement.h"
 #include "models/placement/partition_map.h"
 #include "models/store/shards/migrations.h"
+#include "models/store/shards/sampled_counts.h"
 #include "sim/cluster/node_storage.h"
 #include "sim/engine/check.h"
 
@@ -193,12 +195,14 @@ void Shards::add_sampled_bytes(const Epoch& epoch, double share, std::vector<dou
   const Placement* const placement = epoch.placement.get();
   const double copies =
       config_.replication.replicas / static_cast<double>(epoch.membership.members.size());
-  std::vector<double> replicas(bytes.size());
+  HalfSampleCounts halves{std::vector<double>(bytes.size()), std::vector<double>(bytes.size())};
   std::size_t counted = 0;
+  std::size_t located = 0;
   // Lookups are bound by cache misses, so prefetch 16 keys ahead.
   std::array<Key, 16> next{};
   const auto count = [&](const Key& key) {
-    for (const NodeId node : placement->locate(key).replicas) replicas[node.index()] += 1;
+    std::vector<double>& half = halves[located++ / keys_.copies() % 2];
+    for (const NodeId node : placement->locate(key).replicas) half[node.index()] += 1;
   };
   // The records of one owner have consecutive indices, so an evenly spaced sample counts a large
   // partition key to within one stride.
@@ -215,6 +219,11 @@ void Shards::add_sampled_bytes(const Epoch& epoch, double share, std::vector<dou
       },
       share);
   for (std::size_t i = 0; i < std::min(counted, next.size()); ++i) count(next[i]);
+  std::vector<double> replicas = halves[0];
+  std::ranges::transform(replicas, halves[1], replicas.begin(), std::plus{});
+  // In a large cluster, the sample is too small for a precise count on each node.
+  if (max_keys == kMaxCountedKeys && key_count() > max_keys)
+    replicas = counts_without_sampling_noise(halves, max_keys / key_count());
   const double all = share * key_count() * static_cast<double>(record_size().count);
   for (std::size_t i = 0; i < bytes.size() && counted > 0; ++i)
     bytes[i] += replicas[i] * (all / static_cast<double>(counted));

@@ -12,7 +12,6 @@
 #include "sim/tools/assessment/uneven_domains_warning.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/runs/assumed_costs.h"
 #include "sim/tools/scorecard/wording/cell_details.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/stats/slo.h"
@@ -118,7 +117,6 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
     all.emplace_back(kExpectedTop10Share);
-    std::ranges::move(cost_share_metrics(), std::back_inserter(all));
     std::ranges::move(hottest_key_share_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));
     std::ranges::move(demand_detail_metrics(*config.first), std::back_inserter(all));

@@ -30,6 +30,7 @@ std::vector<ConfigWarning> warnings_after_runs(const ConfigFile& config,
                                                std::span<const RunRecord> runs) {
   warnings = without_refuted_warnings(std::move(warnings), runs);
   for (const RunRecord& run : runs) {
+    if (run.is_screened) continue;  // it would warn of its own cold caches and few requests
     for (const Problem& own : run.metrics.warnings()) {
       const auto is_same = [&](const Problem& p) {
         return p.setting == own.setting && p.what == own.what;

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <utility>
 
-#include "sim/cluster/work_counters.h"
 #include "sim/config/quantities.h"
 #include "sim/config/value_origin.h"
+#include "sim/metrics/demand_metrics.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/settings/schema_settings.h"
@@ -17,10 +16,6 @@
 namespace shardsim {
 
 namespace {
-
-std::string share_metric_of(std::string_view cost) {
-  return fmt::format("/metrics/demand/costs/{}/cpu_fraction", cost);
-}
 
 struct ChargedCost {
   std::string_view name;
@@ -62,7 +57,7 @@ std::vector<Assumption> assumed_costs(const SetupSettings& setup, const MetricVa
   std::vector<ChargedCost> costs = costs_of(setup.scenario().cluster.node.service);
   // Demand omits the streaming of moves, and no cost matters to a cluster that lacks space.
   const auto share_of = [&](std::string_view cost) {
-    return run.find(share_metric_of(cost)).value_or(0);
+    return run.find(cost_share_metric(cost)).value_or(0);
   };
   const bool lacks_space = description_of(run.needs().highest().resource).is_space();
   for (ChargedCost& cost : costs) {
@@ -81,12 +76,6 @@ std::vector<Assumption> assumed_costs(const SetupSettings& setup, const MetricVa
     }
     all.push_back(std::move(cost));
   }
-  return all;
-}
-
-std::vector<std::string> cost_share_metrics() {
-  std::vector<std::string> all;
-  for (const std::string_view cost : kServiceCostNames) all.push_back(share_metric_of(cost));
   return all;
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "sim/tools/runs/assumptions.h"
@@ -11,8 +10,5 @@ namespace shardsim {
 /// The service times that the user has not stated. Those with a large share of the CPU time in
 /// `run` are decisive, and show that share.
 std::vector<Assumption> assumed_costs(const SetupSettings& setup, const MetricValues& run);
-
-/// The metrics of `run` that it needs.
-std::vector<std::string> cost_share_metrics();
 
 }  // namespace shardsim

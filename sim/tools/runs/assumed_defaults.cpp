@@ -94,8 +94,7 @@ std::string describe_service_times(const SetupSettings& setup) {
   for (const ResolvedValue& v : setup.values()) {
     if (!is_within(v.pointer, "/cluster/node/service")) continue;
     any_default = any_default || v.origin == "default";
-    if (v.origin != "default")
-      given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
+    if (v.origin != "default") given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
   }
   if (!any_default) return {};
   const DatabaseProduct& product = *setup.scenario().cluster.product;
@@ -296,7 +295,8 @@ class AssumedDefaults {
                      relevance_of_sizes());
     const bool is_size_stated = setup_.setting_as_text("/workload/history/size") != "0B";
     for (const AssumedSetting& assumed : system.settings_of_stored_size(is_size_stated))
-      add_value(assumed.pointer, assumed.wording, relevance_of_sizes());
+      add_value(assumed.pointer, assumed.wording,
+                setup_.scenario().challenge.on ? relevance_of_sizes() : likely);
     if (const auto& resolution = setup_.config().resolution;
         resolution && resolution->data_size_replicas > 0)
       add("/workload",
@@ -305,7 +305,7 @@ class AssumedDefaults {
           decisive);
     if (traits_of_setup(setup_).has_lists_per_key &&
         setup_.setting_as_text("/workload/history/follows_skew") == "false")
-      add("/workload", "skew affects only the load, not the stored data");
+      add("/workload", "skew affects only the load, not the stored data", possible);
     if (is_any_swept(setup_, traits_of_setup(setup_).inputs_of_assumptions)) return;
     const std::string keys = has_trace ? "" : setup_.setting_as_text("/workload/keys/count");
     for (std::string& text : system.derived_assumptions(std::strtoull(keys.c_str(), nullptr, 10)))
@@ -359,7 +359,7 @@ class AssumedDefaults {
       add_if_default("/store/subrequests", "one subrequest per partition");
     }
     if (!is_imported() && setup_.find_setting("/store/placement/epsilon") != nullptr)
-      add("/store", "epsilon bounds partitions per node, not requests as in HAProxy");
+      add("/store", "epsilon bounds partitions per node, not requests as in HAProxy", decisive);
   }
 
   void add_moves() {

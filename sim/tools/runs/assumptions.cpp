@@ -43,7 +43,10 @@ std::vector<std::string> texts_on_topic(std::span<const Assumption> all, std::st
   return texts;
 }
 
-std::string assumed_line(std::span<const Assumption> shown) {
+std::string assumed_line(std::vector<Assumption> shown) {
+  std::ranges::stable_sort(shown, {}, [](const Assumption& assumption) {
+    return std::ranges::find(kTopics, topic_of(assumption));
+  });
   return shown.empty() ? "" : "Assumed: " + assumptions_text(shown);
 }
 

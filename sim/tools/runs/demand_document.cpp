@@ -45,7 +45,7 @@ std::string cost_shares_text(const MetricValues& run) {
   constexpr double kMinShare = 0.005;
   std::vector<std::pair<double, std::string>> shares;
   for (const auto& [name, unused] : run.json("/metrics/demand/costs").items())
-    shares.emplace_back(run[fmt::format("/metrics/demand/costs/{}/cpu_fraction", name)], name);
+    shares.emplace_back(run[cost_share_metric(name)], name);
   std::ranges::sort(shares, std::greater{});
   std::vector<std::string> parts;
   for (const auto& [share, name] : shares) {

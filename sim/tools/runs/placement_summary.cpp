@@ -206,7 +206,8 @@ std::string placement_verdict_over_points(std::span<const PlacementPoint> points
     std::vector<std::string> ends;
     for (const PlacementPoint& end : {points.front(), points.back()}) {
       const std::array alone{PlacementPoint{"", end.seeds}};
-      ends.push_back(fmt::format("{} at {}", comparison_clause(candidates_by(metric, alone), pattern, format), end.name));
+      ends.push_back(fmt::format(
+          "{} at {}", comparison_clause(candidates_by(metric, alone), pattern, format), end.name));
     }
     return fmt::format("{}", fmt::join(ends, "; "));
   };

@@ -222,7 +222,9 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
       .text(is_search ? "" : describe_shards_without_replica_sets(setup))
       .append(not_modeled_document(omissions_of(config)))
       .text(config.question.empty() ? "" : "Question: " + config.question,
-            config.notes.common_challenges.empty() && config.omitted_challenges.empty() ? Verbosity::normal : Verbosity::verbose);
+            config.notes.common_challenges.empty() && config.omitted_challenges.empty()
+                ? Verbosity::normal
+                : Verbosity::verbose);
 }
 
 nlohmann::ordered_json setup_json(const ConfigFile& config, const MetricValues& first_run,

@@ -32,8 +32,7 @@ SizeLimit size_limit_of(ResourceKind resource) {
 std::vector<std::pair<std::string, double>> cost_shares_in(const MetricValues& run) {
   std::vector<std::pair<std::string, double>> shares;
   for (const std::string_view cost : kServiceCostNames) {
-    if (const auto share = run.find(fmt::format("{}costs/{}/cpu_fraction", kDemandMetrics, cost)))
-      shares.emplace_back(cost, *share);
+    if (const auto share = run.find(cost_share_metric(cost))) shares.emplace_back(cost, *share);
   }
   return shares;
 }

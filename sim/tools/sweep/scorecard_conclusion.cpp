@@ -48,14 +48,16 @@ std::vector<std::string> verdicts_of_scorecards(const Ranking& ranking, Verbosit
   return lines;
 }
 
-/// False if the chosen designs only lack replicas, time to adapt, or room under a rate limit.
+/// False if the chosen designs only lack replicas, time to adapt or room under a rate limit, or
+/// move too much data.
 bool may_lack_capacity(const RankedSweep& ranked) {
   const bool has_one_replica = ranked.config.first->system_properties().replicas == 1;
   for (const Scorecard& card : ranked.ranking.scorecards) {
     for (const ScorecardCell& cell : card.designs[card.chosen].cells) {
       const bool has_other_cause =
           cell.loses_data || (cell.errors > 0 && has_one_replica) ||
-          (cell.run != nullptr && cell.run->metrics[kRateLimitedShare] > 0);
+          (cell.run != nullptr && (cell.run->metrics[kRateLimitedShare] > 0 ||
+                                   cell.run->metrics.challenge()->fails_at_any_load()));
       if (cell.cause.empty() && !cell.has_headroom() &&
           !(has_other_cause && cell.needs.has_headroom(cell.wanted_headroom)))
         return true;

@@ -30,7 +30,7 @@ ConfigFile config_with(const std::string& config, Settings settings = {}) {
 std::string setup_text_of(const std::string& config, Settings settings = {}) {
   std::ostringstream unused;
   return scenario_setup_summary(config_with(config, std::move(settings)), {})
-      .render({.out = unused, .err = unused, .width = 1000});
+      .render({.out = unused, .err = unused, .width = 1000}, Verbosity::verbose);
 }
 
 constexpr const char* kMongoJoin = R"({ "product": "mongodb", "duration": "50ms",

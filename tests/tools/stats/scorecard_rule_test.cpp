@@ -149,7 +149,7 @@ TEST_F(ScorecardRule, PriceHasStaleReadsMachinesAndStorage) {
   runs_.back().metrics.set(kStaleReads, 0.4);
   EXPECT_EQ(card()["price"],
             R"(Price: stale reads 1.00% (40.0% in "hot key"); 3 cache machines x 4 cores; )"
-            R"(2.00 GiB stored per node (2.00x that of "a"); no lag)");
+            R"(2.00x the storage of "a")");
 }
 
 TEST_F(ScorecardRule, PriceNamesSaltsOnlyIfTheyAct) {
@@ -178,19 +178,19 @@ TEST_F(ScorecardRule, ErrorsWhileAdaptingAreShownButNotJudged) {
   EXPECT_NE(table(TableFormat::markdown).find("40% (after 25.0% errors)"), std::string::npos);
 }
 
-TEST_F(ScorecardRule, SixFailingDesignsFitOneTableOf80Columns) {
+TEST_F(ScorecardRule, SixFailingDesignsFitOneTableOfANarrowTerminal) {
   challenges_ = {"normal", "chatty devices"};
   for (const char* design :
        {"modulo", "ring", "range", "composite key", "device and window", "hot-key replicas, cache"})
     add(design, {loaded(0.3), loaded(1, 1000)});
   for (const std::size_t width : {80U, 50U}) {
     std::istringstream lines{table(TableFormat::text, width)};
-    int tables = 0;
+    int rows = 0;
     for (std::string line; std::getline(lines, line);) {
       EXPECT_LE(line.size(), width) << line;
-      tables += line.starts_with("  chatty devices  100% err") ? 1 : 0;
+      rows += line.ends_with("30%  x 100% errors") || line.ends_with("30%   x 100% errors") ? 1 : 0;
     }
-    EXPECT_EQ(tables, width == 80 ? 1 : 2) << lines.str();
+    EXPECT_EQ(rows, 6) << lines.str();
   }
 }
 

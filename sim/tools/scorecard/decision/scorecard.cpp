@@ -192,6 +192,7 @@ std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {
   std::ranges::sort(candidates, {}, [this](std::size_t d) { return designs[d].complexity; });
   const auto may_hold = [](const ScorecardCell& c) {
     return c.has_headroom() ||
+           (c.state == CellState::undecided && c.needs.has_headroom(c.wanted_headroom)) ||
            (c.run != nullptr && c.strength.is_of_workload && c.strength.value > 0);
   };
   for (const std::size_t d : candidates) {

@@ -225,6 +225,7 @@ GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell) {
 
 std::vector<std::string> demand_detail_metrics(const Scenario& scenario) {
   std::vector<std::string> all{kMeanCpuDemand, kAddedPerDay, kHistoryDays, kStoredImbalance};
+  for (const std::string_view cost : kServiceCostNames) all.push_back(cost_share_metric(cost));
   for (const Operation& operation : scenario.operations()) {
     for (const char* work : {"/partitions_touched", "/replica_reads", "/replica_writes", "/cpu_us"})
       all.push_back(demand_path_of(escape_pointer_segment(operation.name)) + work);

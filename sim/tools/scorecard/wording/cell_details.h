@@ -21,7 +21,7 @@ GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell);
 std::vector<TextGrid> comparison_of_cells(const Ranking& ranking,
                                           const std::vector<std::string>& featured);
 
-/// The metrics that these tables show, which a sweep must keep.
+/// The metrics that these tables and the assumed costs show, which a sweep must keep.
 std::vector<std::string> demand_detail_metrics(const Scenario& scenario);
 
 }  // namespace shardsim

@@ -107,7 +107,8 @@ class PriceWriter {
         highest = std::fmax(highest, mean(cell, m.pointer));
       // A further lag adds to the price only if it is clearly longer.
       if ((1 - r_.criteria.matters) * highest <= stated) continue;
-      add_range(m.pointer, m.pointer == kTimeToAllFollowers ? "time to reach all followers" : m.heading);
+      add_range(m.pointer,
+                m.pointer == kTimeToAllFollowers ? "time to reach all followers" : m.heading);
       if (std::isfinite(highest)) stated = highest;
     }
     // A run that is shorter than a pane understates it.

@@ -114,7 +114,8 @@ class ScorecardGrids {
       const ScoredDesign& design = card_.designs[d];
       own->back() = marked_cell(text_, design.cells[design.limiting]);
       if (own->back().mark == GridMark::undecided) {
-        own->back() = marked_cell(text_, std::ranges::max(design.cells, {}, &ScorecardCell::demand));
+        own->back() =
+            marked_cell(text_, std::ranges::max(design.cells, {}, &ScorecardCell::demand));
         own->back().mark = GridMark::undecided;
       }
       if (card_.result == Scorecard::Result::recommended && d == card_.chosen)
