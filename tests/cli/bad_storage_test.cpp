@@ -41,7 +41,8 @@ TEST(BadStorage, InvalidStorageSettingErrorSaysWhatToChange) {
 
 // Each of nine nodes has a third of the million records of 1 KiB, and room for 200 MB of them, or
 // 58.6%. It gets 10,000 / 3 reads/s, and each cache miss takes 10 ms, so the disk would need 1380%
-// utilization. Nodes differ by a few percent.
+// utilization. The estimate has a standard deviation of 30 points, so the mean of six seeds is
+// outside the tolerance less than once in 10,000 times.
 TEST(BadStorage, SaturatedDiskGetsAWarning) {
   const InFreshFolder folder{"slow_disk"};
   std::ofstream{"slow.json"} << R"({"duration": "10s",
@@ -49,12 +50,17 @@ TEST(BadStorage, SaturatedDiskGetsAWarning) {
     "store": {"placement": "rendezvous"},
     "workload": {"keys": {"count": "1M", "distribution": "uniform"}, "value_size": 1024,
                  "arrivals": {"rate": "10k/s"}, "mix": {"get": 1}}})";
-  const Spoken said = say({"check", "slow.json"});
   const std::string before =
       "/cluster/node/memory: cache misses saturate the most loaded disk: it would need ";
-  const std::size_t at = said.err.find(before);
-  ASSERT_NE(at, std::string::npos) << said.err;
-  EXPECT_NEAR(std::stod(said.err.substr(at + before.size())), 1380, 70) << said.err;
+  constexpr int kSeeds = 6;
+  double sum = 0;
+  for (int seed = 1; seed <= kSeeds; ++seed) {
+    const Spoken said = say({"check", "slow.json", "--seed", std::to_string(seed)});
+    const std::size_t at = said.err.find(before);
+    ASSERT_NE(at, std::string::npos) << "seed " << seed << '\n' << said.err;
+    sum += std::stod(said.err.substr(at + before.size()));
+  }
+  EXPECT_NEAR(sum / kSeeds, 1380, 70) << "seeds 1 to " << kSeeds;
 }
 
 }  // namespace

@@ -263,7 +263,7 @@ TEST(Capacity, HeadroomAndMeanCpuLeaveOutDeadNodes) {
   const std::vector<std::string> lines = capacity_document(config, found, options).summary_lines();
   ASSERT_EQ(lines.size(), 6u);
   EXPECT_TRUE(lines[3].starts_with("Recommended for 1.80k ops/s with 20% headroom: ")) << lines[3];
-  EXPECT_TRUE(lines[4].starts_with("Nodes by resource, estimated from demand: CPU ")) << lines[4];
+  EXPECT_TRUE(lines[4].starts_with("By resource: about ")) << lines[4];
   EXPECT_TRUE(lines[0].ends_with("until the most loaded node saturates (tight)")) << lines[0];
   EXPECT_EQ(lines[1], "Even load: 3 nodes would do; the imbalance is below 10%");
   EXPECT_EQ(lines[2], "Fewest nodes for 1.80k ops/s with 1 node down: 3 nodes");

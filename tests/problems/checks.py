@@ -13,11 +13,11 @@ class Checks(CommandTest):
         self.assertEqual((batch["started"], batch["succeeded"]), (5, 5))
 
     def test_list_from_an_asynchronous_index_is_stale(self):
-        for kind, price in (("global", "no stale reads"), ("async", "Price: stale reads")):
+        for kind, is_stale in (("global", False), ("async", True)):
             config = {"extends": "orders", "store": {"replication": {"consistency": "QUORUM"}}}
             card = self.card(config, "--design=order ID, index", "--challenge=normal", customers=1000, rate=4000,
                              **{"orders.by_customer": kind})
-            self.assertIn(price, card["price"])
+            self.assertEqual("stale reads" in card["price"], is_stale)
 
     def test_time_range_from_an_asynchronous_index_is_stale(self):
         config = {"extends": "orders", "store": {"replication": {"consistency": "QUORUM"}},

@@ -73,7 +73,7 @@ class Overload(CommandTest):
 
     def test_overload_by_the_assumed_load_is_named_with_its_factor(self):
         options = ("run", "kv_store", "--design=ring", "--challenge=normal")
-        self.assertRegex(self.words(*options, nodes=3), r"Assumed load: .* (2\.9|3\.[01])x the CPU")
+        self.assertRegex(self.words(*options, nodes=3), r"Assumed load .* (2\.9|3\.[01])x the CPU")
         self.assertNotIn("Assumed load:", self.words(*options, nodes=3, rate="36k"))
 
 

@@ -46,7 +46,7 @@ class FirstAttempts(CommandTest):
         self.assertRegex(text, r"Given: .*75% get \+ 25% put.* Assumed:")
 
     def test_verdict_of_the_lab_covers_each_change(self):
-        text = self.words("partition", "--strategies=modulo,jump", "--keys=100k", "--zipf=0", "--remove=2")
+        text = self.words("partition", "--strategies=modulo,jump", "--keys=100k", "--zipf=0", "--add=1", "--remove=2")
         shares = re.search(r"From 10 to 11 nodes, jump moves (.*)% of the data, and modulo (.*)%; "
                            r"from 10 to 8 nodes, jump moves (.*)%, and modulo (.*)%\.$", text).groups()
         # Modulo keeps a key if its hash has equal remainders: 10 of 110 values, and 8 of 40.
@@ -85,7 +85,7 @@ class FirstAttempts(CommandTest):
     def test_selection_shows_the_operation_that_always_fails(self):
         down = ["video", "--design=by video", '--set=challenges.down={"events":[{"crash":[0]}]}', "--challenge=down"]
         text = self.words("run", *down, replicas=1)
-        self.assertIn("tag errors 100%", text)
+        self.assertRegex(text, r"errors .* tag (\S+ ){5}100%")
         self.assertNotIn("--fewest-nodes", text)
         self.assertEqual(self.card(*down, "--rank-by=ops.tag.errors")["result"], "by_metric")
 
@@ -101,16 +101,16 @@ class FirstAttempts(CommandTest):
 
     def test_lost_disk_without_replicas_shows_its_errors_and_offers_no_sizing(self):
         text = self.words("run", "feed", "--design=hybrid", "--challenge=lost disk", replicas=1)
-        self.assertRegex(text, r"errors while adapting [1-9]")
+        self.assertRegex(text, r"errors while .* adapting .* hybrid [1-9][\d.]*%")
         self.assertNotIn("--fewest-nodes", text)
 
     def test_sweep_in_one_challenge_has_the_imbalance_and_does_not_repeat_its_strength(self):
         text = self.words("run", PROBLEM, "--challenge=hot key", "--over=hot=50%,100%")
         self.assertIn("imbalance", text)
-        self.assertNotIn("Strengths", text)
+        self.assertNotIn("Tested with", text)
 
     def test_explanation_of_a_system_names_its_designs_and_strengths(self):
-        self.assertRegex(self.words("explain", "orders"), r'"by order ID".*"huge customers" \(huge_customers\)')
+        self.assertRegex(self.words("explain", "orders"), r"by order ID .* huge customers .*\(huge_customers=50%\)")
 
 
 if __name__ == "__main__":

@@ -88,7 +88,7 @@ class Batches(CommandTest):
         config = with_hot_writes(ingest("time_series", {"write": 2000}, seconds=1, nodes=6), "write", 6)
         card = self.card(config)
         self.assertEqual(card["breaking_point"]["write_batch"], 200)
-        self.assertIn("with batched writes (--set write_batch=200)", " ".join(card["verdict"]))
+        self.assertIn("or with write_batch=200", " ".join(card["verdict"]))
         self.assertEqual(self.card(config, write_batch=200)["result"], "recommended")
         card = self.card(config, **{"cluster.node.service.multi_put": "100us"})
         self.assertIsNone(card["breaking_point"]["write_batch"])

@@ -66,7 +66,7 @@ class Machines(CommandTest):
                            1.5 * 833, 0.1)
 
     def test_sizing_checks_the_bytes_written_or_says_that_it_did_not(self):
-        self.assertRegex(self.size(LARGE_WRITES, "plain"), r"Disk writes: up to 1\d\d MiB/s per node, unchecked")
+        self.assertRegex(self.size(LARGE_WRITES, "plain"), r"Disk writes up to 1\d\d MiB/s per node, unchecked")
         text = self.size(LARGE_WRITES, "plain", **{"disk.write_bandwidth": "65MB/s"})
         self.assertRegex(text, "on 9 nodes .* limited by disk write bandwidth")
         self.assertNotIn("unchecked", text)
@@ -74,7 +74,7 @@ class Machines(CommandTest):
     def test_size_that_space_limits_gives_the_nodes_with_a_reserve_for_compaction(self):
         text = self.size("kv_store", "ring", product="cassandra", rate="1k", data_size="40TB", disk="4TB", vnodes=256)
         # 40 TB take 12.5 disks at 80%, and 20 at 50%; three zones round up.
-        self.assertRegex(text, "on 15 nodes .* Compaction: about 21 nodes leave the 50% of each disk")
+        self.assertRegex(text, "on 15 nodes .* Compaction about 21 nodes leave the 50% of each disk")
         self.assertNotIn("Accuracy", text)
 
     def test_default_memory_of_series_warns_and_a_stated_one_fails(self):
@@ -149,7 +149,7 @@ class Machines(CommandTest):
     def test_size_gives_the_known_error_only_of_default_costs(self):
         load = {"rate": "30k", "cores": 2, "zipf": 0}
         self.assertRegex(self.size("kv_store", "ring", product="cassandra", **load),
-                         r"Accuracy: default cassandra service times decide this size. In \d+ published benchmarks")
+                         r"Accuracy default cassandra service times decide this size. In \d+ published benchmarks")
         self.assertIn("They are untested", self.size("kv_store", "ring", database="rocksdb", **load | {"rate": "400k"}))
         self.assertNotIn("Accuracy", self.size("kv_store", "ring", product="cassandra", node_rate="10k", **load))
 

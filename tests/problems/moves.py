@@ -73,8 +73,8 @@ class Limits(MoveTest):
         single |= {"duration": "2s", "warmup": "100ms", "events": [{"at": "200ms", "add_nodes": 1}]}
         self.assertRegex(self.words("run", single), r"Join time about 2\dm \d+s, " + limit)
         self.assertRegex(self.words("run", single, "--over", "data_size=70GB,140GB"),
-                         r"Times of moves: join 2\dm to 5\dm; " + limit)
-        self.assertRegex(self.words("capacity", GROWS, *JOIN, "--fewest-nodes"), "Join time: about .*, " + limit)
+                         r"Times of moves: join 2\dmin to 5\dmin; " + limit)
+        self.assertRegex(self.words("capacity", GROWS, *JOIN, "--fewest-nodes"), "Join time about .*, " + limit)
 
 
 class SerialJoins(MoveTest):
@@ -98,7 +98,7 @@ class SerialJoins(MoveTest):
 
     def test_sweep_shows_each_time_and_the_rule(self):
         text = self.words("run", GROWS, *JOIN, "--over", "join=1,3", **SERIAL)
-        self.assertRegex(text, r"join time 2\dm \(estimate\) 6\dm \(estimate\)")
+        self.assertRegex(text, r"join 1 .*% in 2\dmin .* join 3 .*% in 1\.[01]h")
         self.assertIn("nodes join one at a time (serial_joins)", text)
 
 
@@ -114,7 +114,7 @@ class NewWrites(MoveTest):
     def test_throttle_below_the_writes_warns_and_misses_any_bound(self):
         settings = WRITES | {"store.rebalance.receive_throttle": "400kB"}
         self.assertIn("the join never ends", self.words("run", GROWS, *JOIN, "--quiet", "--out=r", **settings))
-        self.assertIn("join time never", self.words("run", GROWS, *JOIN, "--out=r", **settings))
+        self.assertRegex(self.words("run", GROWS, *JOIN, "--out=r", **settings), r"14\.\d%, never ends")
         cell = self.cell(GROWS, "plain", "join", slo=["rebalance.join.time_s < 30d"], **settings)["challenge"]
         self.assertEqual(cell["failure"], "bound")
 

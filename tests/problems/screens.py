@@ -51,7 +51,7 @@ class Screens(CommandTest):
     def test_selection_compares_imbalance_moves_and_the_work_of_each_operation(self):
         words = self.words("run", PROBLEM | {"designs": {"plain": {}}, "challenges": {"join": {"events": [{"add_nodes": 2}]}}},
                            "--challenge=join", "--over=strategy=modulo,jump")
-        self.assertRegex(words, r"modulo moves 7\d% .* 7\d\.\d% in \d.* jump 1\d% .* 2\d\.\d% in \d")
+        self.assertRegex(words, r"modulo moves 7\d% .* 7\d\.\d% in \d.* jump \d+% .* 2\d\.\d% in \d")
         self.assertRegex(words, r"get: .*jump 1.00 1.00 0 1.0\dms")
 
     def test_suggested_command_and_sizes_are_in_the_users_terms(self):

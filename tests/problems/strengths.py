@@ -67,31 +67,31 @@ class Strengths(CommandTest):
         designs = {"both": {"mitigations": ["coalescing", "salting"]}, "one": {"mitigations": ["coalescing"]}}
         self.assertEqual(self.card(TINY | {"designs": designs})["recommended"], "one")
 
-    def test_output_names_the_constants_that_change_a_recommendation(self):
+    def test_verbose_output_names_the_constants_that_change_a_recommendation(self):
         for system, design, challenge, constants in (
                 ("analytics", "by page", "batch jobs", ["partitions=120", "pane=500ms", "batch_events=300000",
                                                         "scan_row 1us", "ops.event.p99 < 50ms", "20% headroom"]),
                 ("video", "global indexes", "popular tag", ["trending_tag 0.95"]),
                 ("feed", "hybrid", "normal", ["feed.page=20", "challenge.window=500ms"]),
                 ("kv_store", "ring", "normal", ["get 190us, put 250us", "p99 < 100ms"])):
-            text = self.words("run", system, "--design", design, "--challenge", challenge)
+            text = self.words("run", system, "--design", design, "--challenge", challenge, "--verbose")
             for constant in constants:
                 self.assertIn(constant, text)
 
     def test_only_the_terminal_folds_challenges_that_separate_no_designs(self):
         small = {"nodes": 9, "rate": 500, "customers": 5000, "challenge.min_requests": 0}
         text = self.say("run", "orders", **small)
-        self.assertRegex(text, r"\n *\d others ")
-        self.assertNotRegex(text, r"\n *cache flush  ")
-        self.assertRegex(self.say("run", "orders", "--verbose", **small), r"\n *cache flush  ")
+        self.assertRegex(text, r" \d others\n")
+        self.assertRegex(text, r"\n  others: .*cache flush")
+        self.assertNotIn("others:", self.say("run", "orders", "--verbose", **small))
         self.assertIn("| cache flush ", self.say("run", "orders", "--format=markdown", **small))
 
-    def test_quick_runs_only_what_decides_on_any_number_of_threads(self):
+    def test_quick_fills_the_whole_table_on_any_number_of_threads(self):
         for jobs in ("--jobs=1", "--jobs=3"):
             card = self.card(PROBLEM, "--quick", "--fresh", jobs)
             self.assertEqual(card["recommended"], "fast")
             self.assertEqual(["".join(cell["state"][0] for cell in d["cells"]) for d in card["designs"]],
-                             ["hfs", "hhh", "sss"])
+                             ["hfh", "hhh", "hhh"])
         card = self.card(PROBLEM, "--quick", headroom="95%")
         self.assertNotIn("skipped", [cell["state"] for design in card["designs"] for cell in design["cells"]])
 

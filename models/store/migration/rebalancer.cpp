@@ -151,10 +151,11 @@ bool Rebalancer::must_forward_write(const Key& key, Versions::Index record, Node
 
 std::vector<Key> Rebalancer::keys_for_plan() const {
   constexpr std::size_t kReplicasPerNode = 4096;
-  constexpr std::size_t kMinKeys = 1u << 15;
-  const std::size_t keys =
-      kReplicasPerNode * table_.now.membership.members.size() / table_.config.replication.replicas;
-  return table_.keys.sampled_keys(std::clamp(keys, kMinKeys, kKeysCounted));
+  constexpr std::size_t kMinReplicas = 30 * kReplicasPerNode;
+  const std::size_t replicas =
+      std::max(kReplicasPerNode * table_.now.membership.members.size(), kMinReplicas);
+  return table_.keys.sampled_keys(
+      std::min(replicas / table_.config.replication.replicas, kKeysCounted));
 }
 
 void Rebalancer::begin_migration(PlannedEpoch planned) {

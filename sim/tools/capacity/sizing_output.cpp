@@ -287,7 +287,7 @@ Document SizingOutput::verdict(std::vector<std::string> harms) const {
     doc.summary(no_size_line(design));
   }
   std::vector<std::string> shared = std::move(harms);
-  if (!strengths.empty()) shared.push_back("Strengths: " + join_with_commas(strengths));
+  if (!strengths.empty()) shared.push_back("Tested with: " + join_with_commas(strengths));
   for (const SustainedLoad& design : found_.points) {
     if (!design.sized.is_recommended) continue;
     doc.blank_line().title(recommendation(design), Verbosity::quiet);

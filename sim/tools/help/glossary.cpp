@@ -162,6 +162,9 @@ std::span<const GlossaryEntry> glossary() {
       {{"growth limit"},
        "The multiple of the load at which a demand that more nodes do not lower, such as that of a "
        "hot key or of scatter-gathers, takes a design's headroom."},
+      {{"overall"}, "In a scorecard's table, a design's worst state in any challenge."},
+      {{"worst operation", "p99 before"},
+       "The operation whose p99 rises most during an event, and its p99 before that event."},
       {{"screened"}, "Whether the cell is an estimate from a short run of --quick."},
       {{"remedies"}, "The candidate changes that `advise` tried, alone or combined."},
       {{"of the limit"}, "The measured value over the SLO's bound; the SLO is met up to 1."},

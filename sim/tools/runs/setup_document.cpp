@@ -21,9 +21,8 @@ std::string describe_system(const SetupSettings& setup) {
   const std::string product = setup.setting_as_text("/product");
   const bool is_named = !product.empty() && !setup.scenario().cluster.product->is_generic();
   // The title begins with the name, which for a design problem is that of its system.
-  if (!is_named && !setup.config().challenges.empty() &&
-      setup.config().name == setup.setting_as_text("/system"))
-    return {};
+  if (!setup.config().challenges.empty() && setup.config().name == setup.setting_as_text("/system"))
+    return is_named ? product : "";
   return setup.setting_as_text("/system") + (is_named ? " on " + product : "");
 }
 

@@ -105,13 +105,18 @@ void describe_data_and_moves(const SizeTrials& at_size, SizedCluster& sized) {
   }
   sized.disk_utilization = highest(description_of(ResourceKind::disk_space).utilization);
   sized.written_bytes_per_s = highest("/metrics/demand/written_bytes_per_s");
+  std::string previous_causes;
   for (const TimedMove& move : kTimedMoves) {
     const auto longest =
         std::ranges::find(at_size, highest(move.time),
                           [&](const LoadOutcome* run) { return (*run->metrics)[move.time]; });
     if (longest == at_size.end()) continue;
-    const std::string text = move_time_and_causes_text(
+    std::string text = move_time_and_causes_text(
         move, [&](const std::string& metric) { return (*(*longest)->metrics)[metric]; });
+    if (const std::size_t causes = text.find(", limited by");
+        causes != std::string::npos &&
+        std::exchange(previous_causes, text.substr(causes)) == text.substr(causes))
+      text.replace(causes, std::string::npos, ", with the same limit");
     if (!text.empty()) sized.move_times.push_back(move.title() + ": " + text);
   }
 }

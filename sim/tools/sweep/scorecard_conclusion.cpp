@@ -17,7 +17,7 @@ namespace shardsim {
 
 namespace {
 
-/// The "Strengths:" line of a sweep. It omits swept strengths, since they label the table's rows.
+/// The strengths of a sweep. It omits swept strengths, since they label the table's rows.
 std::string strengths_line_of_sweep(const Ranking& ranking) {
   const auto line_of = [](Scorecard card) {
     for (ScorecardCell& cell : card.designs[card.chosen].cells) {

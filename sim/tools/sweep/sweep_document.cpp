@@ -249,6 +249,14 @@ std::vector<std::string> legend_of_recommended(const Ranking& ranking,
   return legend;
 }
 
+/// Those of an unchanged design problem test the simulator, and tell its user nothing.
+bool has_only_passed_built_in_expectations(const RankedSweep& ranked) {
+  const ConfigFile& config = ranked.config;
+  return !ranked.ranking.scorecards.empty() && config.name == config.first->system().name &&
+         config.notes.is_rate_assumed && config.set.empty() &&
+         std::ranges::all_of(ranked.sweep.verdicts, &Verdict::passed);
+}
+
 }  // namespace
 
 DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
@@ -444,7 +452,8 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
   if (std::ranges::any_of(runs, &RunRecord::max_throughput_skipped)) {
     doc.verbatim("Max throughput needs a search: " + capacity, Verbosity::quiet);
   }
-  doc.append(verdicts_document(ranked.sweep.verdicts));
+  if (level != Verbosity::normal || !has_only_passed_built_in_expectations(ranked))
+    doc.append(verdicts_document(ranked.sweep.verdicts));
   if (ranked.config.notes.is_quick && ranked.sweep.verdicts.empty() &&
       !ranked.config.expected_metrics.empty())
     doc.text("Expectations: the built-in ones are skipped (--quick)", Verbosity::verbose);

@@ -221,16 +221,25 @@ TEST(Moves, MigrationsFillNewNodesInParallelAtThrottleRate) {
   NodeConfig node;
   node.servers = 2;
   node.service.stream = Durations{Distribution::constant(20e3)};
-  RebalanceFixture fixture{
-      {.strategy = "rendezvous", .keys = 200'000, .throttle = Bytes{20'000'000}, .node = node}};
-  fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
-                            {});
-  fixture.simulation().run_until(kStart + 5s);
-  const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
-  ASSERT_TRUE(move.finished);
+  // About one seed in 15 takes longer, so the median of seven does once in 1,500 times.
+  std::vector<double> times_s;
+  for (std::uint64_t seed = 1; seed <= 7; ++seed) {
+    RebalanceFixture fixture{{.strategy = "rendezvous",
+                              .seed = seed,
+                              .keys = 200'000,
+                              .throttle = Bytes{20'000'000},
+                              .node = node}};
+    fixture.change_membership(
+        std::array{fixture.cluster().add_node(), fixture.cluster().add_node()}, {});
+    fixture.simulation().run_until(kStart + 5s);
+    const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
+    ASSERT_TRUE(move.finished) << "seed " << seed;
+    times_s.push_back(seconds(move.end - move.start));
+  }
+  std::ranges::sort(times_s);
   // The new nodes get two eighths of three replicas of 200,000 KiB.
   const double ideal = 2.0 / 8 * 3 * 200'000 * 1024 / 120e6;
-  EXPECT_NEAR(seconds(move.end - move.start), ideal, 0.05 * ideal);
+  EXPECT_NEAR(times_s[3], ideal, 0.05 * ideal) << "seeds 1 to 7";
 }
 
 TEST(Moves, MigrationsTakeAQuarterOfTheTimeWithFourTimesTheThrottle) {

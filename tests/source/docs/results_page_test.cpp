@@ -1,4 +1,4 @@
-// Goal: the pages in results/, and the README's table of breaking points, show the current
+// Goal: the pages in results/, and the README's tables, show the current
 // reference results. Method: generate them from those, and compare. Nothing is random.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -340,13 +340,37 @@ TEST(ResultsPage, MatchesReferenceResults) {
   expect_generated_page("results/scenarios.md", scenarios_page(sections));
 }
 
-TEST(ResultsPage, ReadmeStatesTheStoredBreakingPoints) {
+/// The imbalance that two choices per key leave, by the paper's formula and as simulated.
+std::string two_choices_table() {
+  std::string header = "| load imbalance (max/mean) |";
+  std::string rule = "|---|";
+  std::string published = "| Nasir et al. |";
+  std::string simulated = "| shardsim |";
+  for (const GalleryRow& row : published_value_rows(built_in())) {
+    if (!row.config.ends_with("two_choices_not_enough.json") || row.in != "n p_1 / 2") continue;
+    std::smatch workers;
+    std::smatch zipf;
+    EXPECT_TRUE(std::regex_search(row.what, workers, std::regex{R"(workers (\d+))"})) << row.what;
+    EXPECT_TRUE(std::regex_search(row.what, zipf, std::regex{R"(zipf ([\d.]+))"})) << row.what;
+    header += fmt::format(" {} workers, Zipf {} |", workers.str(1), zipf.str(1));
+    rule += "--:|";
+    published += fmt::format(" {:.2f} |", std::stod(row.published));
+    simulated += fmt::format(" {:.2f} |", std::stod(row.measured));
+  }
+  return fmt::format("{}\n{}\n{}\n{}\n", header, rule, published, simulated);
+}
+
+TEST(ResultsPage, ReadmeStatesTheStoredBreakingPointsAndSkewExperiment) {
   constexpr std::string_view kStart = "<!-- generated from results/reference -->\n";
   std::string page = read_entire_file(kRoot / "README.md");
-  ASSERT_NE(page.find(kStart), std::string::npos);
-  const std::size_t begin = page.find(kStart) + kStart.size();
-  page.replace(begin, page.find("<!-- end -->", begin) - begin,
-               '\n' + breaking_points_table(reference_sections()) + '\n');
+  std::size_t begin = 0;
+  for (const std::string& table :
+       {breaking_points_table(reference_sections()), two_choices_table()}) {
+    begin = page.find(kStart, begin);
+    ASSERT_NE(begin, std::string::npos);
+    begin += kStart.size();
+    page.replace(begin, page.find("<!-- end -->", begin) - begin, '\n' + table + '\n');
+  }
   expect_generated_page("README.md", page);
 }
 

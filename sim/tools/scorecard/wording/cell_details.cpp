@@ -190,7 +190,7 @@ class CellComparison {
       if (text.empty()) text = move.name;
     }
     if (times.empty()) return text.empty() ? "0%" : text;
-    return text + " in " + join_with_and(times);
+    return with_move_time(text, join_with_and(times));
   }
 
   const Ranking& r_;

@@ -60,6 +60,11 @@ ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard
 
 }  // namespace
 
+std::string with_move_time(const std::string& moved, const std::string& time) {
+  if (time == "never") return moved + ", never ends";
+  return moved + (time == "stalled" ? ", " : " in ") + time;
+}
+
 std::string move_time_text(const TimedMove& move, const PointRuns& point) {
   const double time_s = point.mean(move.time);
   if (std::isnan(time_s)) return "-";

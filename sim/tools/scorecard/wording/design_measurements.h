@@ -33,6 +33,9 @@ std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Sc
 /// Says where these values are from, and what sets the times of moves.
 std::string measurements_legend(const std::vector<MeasurementRow>& rows);
 
+/// "9% in 2.9h" or "9%, never ends", from the texts of move_time_text().
+std::string with_move_time(const std::string& moved, const std::string& time);
+
 /// "45s", "31min", "2.5h", "12d", "stalled" or "never".
 std::string move_time_text(const TimedMove& move, const PointRuns& point);
 

@@ -89,7 +89,7 @@ class ScorecardGrids {
       for (const std::size_t d : designs) {
         ScorecardMeasurement& own = moved->designs[d];
         if (own.value >= 0.01) own.text = fmt::format("{:.0f}%", 100 * own.value);
-        if (time->designs[d].value > 0) own.text += " in " + time->designs[d].text;
+        if (time->designs[d].value > 0) own.text = with_move_time(own.text, time->designs[d].text);
       }
       columns.erase(time, level == Verbosity::verbose ? std::next(time) : columns.end());
     }

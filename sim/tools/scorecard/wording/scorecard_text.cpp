@@ -304,9 +304,11 @@ std::string ScorecardText::recommendation() const {
   return fmt::format(
       "Recommended{}: {}, the {} {} that {}{} {}", is_tight ? ", but tight" : "", chosen, which,
       noun_, holds,
-      follows_tight ? fmt::format(" with {:g}% to spare; it has", 100 * r_.criteria.notes.headroom)
+      follows_tight ? fmt::format(" with {:g}% headroom; it has", 100 * r_.criteria.notes.headroom)
                     : ", with",
-      headroom);
+      follows_tight && headroom == headroom_text(worst)
+          ? fmt::format("{}%", 100 - whole_percent_used(worst))
+          : headroom);
 }
 
 /// In a single challenge, the simplest design that holds says little about the others.

@@ -35,8 +35,10 @@ std::string strengths_line(const Scorecard& card, bool has_details) {
   }
   std::erase(texts, "");
   if (texts.empty()) return {};
-  return fmt::format("Strengths{}: {}",
-                     has_details && card.challenges.size() > 1 ? ", tested one at a time" : "",
+  return fmt::format("{}: {}",
+                     !has_details                 ? "Tested with"
+                     : card.challenges.size() > 1 ? "Strengths, tested one at a time"
+                                                  : "Strengths",
                      join_with_commas(texts));
 }
 
