@@ -110,6 +110,12 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
   std::vector<AssumedSetting> settings_of_disk_reads() const override {
     return {{"/orders/old_lookups", "no lookup reaches an old order (old_lookups={})"}};
   }
+  std::vector<AssumedSetting> settings_of_fan_out() const override {
+    if (config_.partition_by == OrdersBy::order || config_.order_ids != OrderIds::random ||
+        config_.index_kind(OrdersBy::order) != OrderIndex::local)
+      return {};
+    return {{"/orders/order_ids", "an order ID does not name its shard (order_ids={})"}};
+  }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
     for (const OrdersBy by : {OrdersBy::customer, OrdersBy::order, OrdersBy::time}) {

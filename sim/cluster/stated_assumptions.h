@@ -39,6 +39,8 @@ class StatedAssumptions {
   }
   /// The settings that decide how many reads miss the memory, if that is limited.
   virtual std::vector<AssumedSetting> settings_of_disk_reads() const { return {}; }
+  /// The settings that make a request by key a scatter-gather.
+  virtual std::vector<AssumedSetting> settings_of_fan_out() const { return {}; }
   /// A ratio of costs that decides the result; empty if there is none.
   virtual std::string deciding_costs(const ServiceConfig& /*service*/, Bytes /*value_size*/) const {
     return {};

@@ -121,7 +121,7 @@ TEST_F(ScorecardCommand, ReportReadsASweepThatRemovesInheritedSettings) {
 TEST_F(ScorecardCommand, RunsEachNeededCellOnceAndAgreesInAllFormats) {
   const Spoken said = run_with({});
   ASSERT_EQ(said.status, 0) << said.err;
-  const char* const verdict = R"(Recommended: "jump", the only design that holds, with)";
+  const char* const verdict = R"(recommended: "jump", the only design that holds, with)";
   EXPECT_TRUE(has_printed(said, verdict));
   EXPECT_TRUE(has_printed(said, "✗ moves 8"));
   EXPECT_EQ(

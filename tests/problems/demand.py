@@ -73,8 +73,8 @@ class Overload(CommandTest):
 
     def test_overload_by_the_assumed_load_is_named_with_its_factor(self):
         options = ("run", "kv_store", "--design=ring", "--challenge=normal")
-        self.assertRegex(self.words(*options, nodes=3), r"Assumed load .* (2\.9|3\.[01])x the CPU")
-        self.assertNotIn("Assumed load:", self.words(*options, nodes=3, rate="36k"))
+        self.assertRegex(self.words(*options, nodes=3), r"Assumed load .* (29|30|31)\d% of this cluster's CPU")
+        self.assertNotIn("Assumed load", self.words(*options, nodes=3, rate="36k"))
 
 
 class PlainRun(CommandTest):

@@ -172,7 +172,8 @@ class ComparedDesigns(CommandTest):
         problem = TINY | {"challenges": {"join": {"events": [{"add_nodes": 2}]}}}
         for seed in (1, 2, 3):
             moved = self.cell(problem, "plain", "join", strategy="modulo", seed=seed)["challenge"]
-            self.assertEqual((moved["failure"], moved["judged_moved_over_all"]), ("data_moved", moved["moved_over_all"]))
+            self.assertEqual(moved["failure"], "data_moved")
+            self.assertEqual(moved["judged_moved_over_all"], moved["moved_over_all"])
 
 
 if __name__ == "__main__":

@@ -49,10 +49,22 @@ class Screens(CommandTest):
         self.assertRegex(words, r'Least load "fast", with CPU at \d% against 1\d%')
 
     def test_selection_compares_imbalance_moves_and_the_work_of_each_operation(self):
-        words = self.words("run", PROBLEM | {"designs": {"plain": {}}, "challenges": {"join": {"events": [{"add_nodes": 2}]}}},
-                           "--challenge=join", "--over=strategy=modulo,jump")
+        config = PROBLEM | {"designs": {"plain": {}}, "challenges": {"join": {"events": [{"add_nodes": 2}]}}}
+        words = self.words("run", config, "--challenge=join", "--over=strategy=modulo,jump")
         self.assertRegex(words, r"modulo moves 7\d% .* 7\d\.\d% in \d.* jump \d+% .* 2\d\.\d% in \d")
         self.assertRegex(words, r"get: .*jump 1.00 1.00 0 1.0\dms")
+
+    def test_comparison_under_one_seed_says_so(self):
+        self.assertIn("1 seed: small differences", self.words("run", PROBLEM, "--challenge=normal"))
+        self.assertNotIn("1 seed", self.words("run", PROBLEM, "--challenge=normal", "--seeds=2"))
+
+    def test_order_ids_are_named_where_they_cause_a_scatter_gather(self):
+        for options, is_named in ((["--over=partition_by=customer,order"], True), (["--design=by customer"], False)):
+            words = self.words("run", "orders", "--challenge=normal", *options, customers=1000, **SHORT)
+            self.assertEqual("(order_ids=random)" in words, is_named)
+
+    def test_assumed_load_is_named_in_a_selection_without_normal_load(self):
+        self.assertIn("Assumed load", self.words("run", "kv_store", "--design=ring", "--challenge=join", nodes=6))
 
     def test_suggested_command_and_sizes_are_in_the_users_terms(self):
         words = self.words("run", PROBLEM, "--over=strategy=modulo,ring", nodes=1, disk="4TB", rate="5k")
@@ -82,8 +94,9 @@ class Screens(CommandTest):
         words = self.words("partition", "--keys=50k", "--strategies=ring", "--over=virtual_nodes=1,256")
         self.assertRegex(words, r"ring, 256 vnodes has a key imbalance of 1\.\d+x, and ring, 1 vnode [2-9]")
         noise = "within the noise of 5 seeds"
-        self.assertIn(noise, self.words("partition", "--keys=50k", "--add=1", "--strategies=jump,rendezvous", "--seeds=5"))
-        self.assertNotIn(noise, self.words("partition", "--keys=50k", "--add=1", "--strategies=jump,modulo", "--seeds=5"))
+        command = ("partition", "--keys=50k", "--add=1", "--seeds=5")
+        self.assertIn(noise, self.words(*command, "--strategies=jump,rendezvous"))
+        self.assertNotIn(noise, self.words(*command, "--strategies=jump,modulo"))
 
     def test_explanation_of_a_system_begins_with_its_problem(self):
         for system in SYSTEMS:

@@ -78,7 +78,8 @@ class ShortRuns(CommandTest):
     def test_overload_before_a_design_has_adapted_does_not_rule_it_out(self):
         copies = {"mitigations": [{"kind": "key_copies", "salts": "auto"}]}
         problem = PROBLEM | {"designs": {"copies": copies, "fast": {"service": "100us"}}}
-        self.assertEqual(self.quick(problem, hot="70%")["recommended"], self.card(problem, hot="70%", **FOUR_CORES)["recommended"])
+        self.assertEqual(self.quick(problem, hot="70%")["recommended"],
+                         self.card(problem, hot="70%", **FOUR_CORES)["recommended"])
         self.assertEqual(self.quick(problem, hot="70%")["recommended"], "copies")
 
     def test_failover_runs_in_full(self):

@@ -52,7 +52,8 @@ class Shortcuts(CommandTest):
             sized = design["sized"]
             self.assertEqual((sized["nodes"], sized["normal_nodes"], sized["challenge"]), (15, 6, "peak"))
             self.assertEqual(sized["estimate"], design is quick)
-        full_runs = [{t["challenge"] for t in d["trials"] if t["nodes"] == 15 and not t["screened"]} for d in (quick, full)]
+        full_runs = [{t["challenge"] for t in d["trials"] if t["nodes"] == 15 and not t["screened"]}
+                     for d in (quick, full)]
         self.assertEqual(full_runs, [{"peak"}, {"normal", "peak", "night"}])
         text = self.words("capacity", problem, "--fewest-nodes", "--quick", "--design=plain", cores=4, rate=14000)
         self.assertIn('limited by CPU in "peak" (estimate)', text)

@@ -99,7 +99,8 @@ def check(binary, seed):
     screened = sum(cell.get("screened", False) for design in quick["designs"] for cell in design["cells"])
     agreement = "further seeds refute the close answer of --quick" if is_overturned else "ok"
     print(f"seed {seed}: {' '.join(problem)}: {full['result']} {design}; {screened} short cells; "
-          f"{nodes} nodes, and {quick_nodes} with --quick; {len(alternatives)} alternatives; {'; '.join(faults) or agreement}", flush=True)
+          f"{nodes} nodes, and {quick_nodes} with --quick; {len(alternatives)} alternatives; "
+          f"{'; '.join(faults) or agreement}", flush=True)
     return not faults
 
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <set>
 
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
@@ -39,9 +40,12 @@ std::string_view nodes_label_of(ResourceKind kind) {
 
 std::string nodes_by_resource_line(const SizedCluster& sized) {
   std::vector<std::string> needs;
-  for (const auto& [kind, nodes] : sized.nodes_by_resource)
-    append_unique(needs, fmt::format("{}{} for {}", nodes, needs.empty() ? " nodes" : "",
-                                     nodes_label_of(kind)));
+  std::set<std::string_view> labels;  // the directions of an interface share one
+  for (const auto& [kind, nodes] : sized.nodes_by_resource) {
+    if (labels.insert(nodes_label_of(kind)).second)
+      needs.push_back(
+          fmt::format("{}{} for {}", nodes, needs.empty() ? " nodes" : "", nodes_label_of(kind)));
+  }
   // At the smallest valid size, each would be that size.
   if (needs.empty() || sized.limit.empty()) return {};
   return "By resource: about " + join_with_commas(needs);

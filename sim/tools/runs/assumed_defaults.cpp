@@ -342,6 +342,9 @@ class AssumedDefaults {
   bool is_imported() const { return setup_.find_setting("/store/shards/file") != nullptr; }
 
   void add_routing() {
+    for (const AssumedSetting& assumed :
+         setup_.scenario().system_part<StatedAssumptions>().settings_of_fan_out())
+      add_value(assumed.pointer, assumed.wording, decisive);
     if (setup_.setting_as_text("/store/replication/replicas") != "1") {
       if (setup_.has_replica_sets()) {
         add_value("/store/replication/read_quorum", "R={}");

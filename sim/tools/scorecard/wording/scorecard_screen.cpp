@@ -242,17 +242,24 @@ Document streaming_note(const Ranking& ranking) {
                          "the load after that");
 }
 
-Document notes_on_cells(const Ranking& ranking, const std::vector<std::size_t>& folded) {
-  std::vector<std::string> others;
-  for (const std::size_t c : folded) others.push_back(ranking.scorecards[0].challenges[c]);
+std::string seeds_note(const Ranking& ranking, bool is_comparison) {
   std::size_t seeds = 0;
   for (const PointRuns& point : ranking.points) seeds = std::max(seeds, point.runs.size());
+  if (seeds > 1) {
+    return fmt::format("{} of {} seeds; a design must hold under each",
+                       ranking.criteria.rank_by.empty() ? "the worst" : "the mean", seeds);
+  }
+  if (!is_comparison || ranking.points.size() < 2) return {};
+  return "1 seed: small differences may be luck of the placement; --seeds 5 adds more";
+}
+
+Document notes_on_cells(const Ranking& ranking, const std::vector<std::size_t>& folded,
+                        bool is_comparison) {
+  std::vector<std::string> others;
+  for (const std::size_t c : folded) others.push_back(ranking.scorecards[0].challenges[c]);
   return Document{}
       .note(others.empty() ? "" : "others: " + join_with_commas(others))
-      .note(seeds < 2
-                ? ""
-                : fmt::format("{} of {} seeds; a design must hold under each",
-                              ranking.criteria.rank_by.empty() ? "the worst" : "the mean", seeds));
+      .note(seeds_note(ranking, is_comparison));
 }
 
 void add_grids(Document& doc, const std::vector<TextGrid>& grids) {
@@ -298,7 +305,7 @@ Document scorecard_screen(const Ranking& ranking, Verbosity level,
   doc.chart([outcomes, criteria = ranking.criteria, is_overview](const Terminal& t) {
     return legend_of_marks(outcomes, criteria, is_overview, t);
   });
-  doc.append(notes_on_cells(ranking, folded)).append(streaming_note(ranking));
+  doc.append(notes_on_cells(ranking, folded, is_comparison)).append(streaming_note(ranking));
   add_grids(doc, details);
   doc.note(move_times_note(ranking, ranking.scorecards.size() == 1 && !is_verbose));
 

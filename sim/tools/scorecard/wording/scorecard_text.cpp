@@ -111,20 +111,20 @@ std::string unranked_rivals_line(const Scorecard& card, const std::vector<std::s
                      join_with_and(rivals));
 }
 
-/// Says so if the cluster is too small for the problem's default rate under every design.
+/// Says so if the problem's default rate leaves no design its headroom, however even the load.
 std::string assumed_load_line(const ProblemNotes& notes, const Scorecard& card) {
-  if (!notes.is_rate_assumed || card.challenges[0] != kNormalChallenge) return {};
-  double factor = HUGE_VAL;
+  if (!notes.is_rate_assumed) return {};
+  double mean_demand = HUGE_VAL;
   for (const ScoredDesign& design : card.designs) {
-    const ScorecardCell& normal = design.cells[0];
-    if (!normal.is_overloaded()) return {};
-    factor = std::fmin(factor, normal.run->metrics[kMeanCpuDemand]);
+    const ScorecardCell& first = design.cells[0];
+    if (first.run == nullptr || first.has_headroom()) return {};
+    mean_demand = std::fmin(mean_demand, first.run->metrics[kMeanCpuDemand]);
   }
-  if (!(factor > 1.05 && std::isfinite(factor))) return {};
+  if (!(mean_demand > 1 - notes.headroom && std::isfinite(mean_demand))) return {};
   return fmt::format(
-      "Assumed load: the problem's rate needs at least {:.1f}x the CPU of this cluster; --set "
+      "Assumed load: the problem's rate needs at least {:.0f}% of this cluster's CPU; --set "
       "rate=N states yours",
-      factor);
+      100 * mean_demand);
 }
 
 }  // namespace
