@@ -91,7 +91,10 @@ test('the page opens with the terminal’s verdict, the setup, the table and one
     page.wide.$$eval(selector, (all) => all.map((e) => e.textContent.replaceAll('\u00a0', ' ')));
   assert.deepEqual(await texts('.verdict'), summary.decision.verdicts);
   assert.deepEqual(await texts('.authored'), []);
-  assert.deepEqual(await texts('.setup dd'), [summary.setup.simulated, summary.setup.assumed]);
+  assert.deepEqual(await texts('.setup dd'), [summary.setup.simulated]);
+  const cells = await texts('.details td');
+  assert.ok(summary.setup.assumptions.length > 0);
+  for (const { values } of summary.setup.assumptions) assert.ok(cells.includes(values.join(', ')), values[0]);
   assert.deepEqual(await texts('.record tbody td'), summary.decision.designs.rows.flat());
   assert.deepEqual(await texts('.record figure h3'), [summary.decision.finding]);
   const titles = await texts('figure h3');
@@ -113,7 +116,7 @@ test('--format markdown writes the decision record, and links to its chart', () 
     const text = readFileSync(join(folder, file), 'utf8');
     assert.ok(text.startsWith('## Is this text? \\</script>\\<script>'), text);
     assert.ok(text.includes(`\n**${summary.decision.verdicts[0]}**\n`), text);
-    assert.match(text, /^- \*\*Assumed:\*\* /m);
+    assert.match(text, /^### Assumed\n\n\| topic \|/m);
     return /^!\[.* max CPU\]\((.*)\)$/m.exec(text)[1];
   };
   assert.equal(shardsim('report', 'results', '--format', 'markdown', '-o', 'a b/x.md'), 'Report: a b/x.md\n');

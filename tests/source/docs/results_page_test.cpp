@@ -297,10 +297,11 @@ std::string scenarios_page(const ReferenceSections& sections) {
 /// The parts of a price that the simple design does not pay.
 std::string main_price(const std::string& price, const std::string& simple_design) {
   const std::regex part{fmt::format(
-      R"(\d+ cache machines|[\d.]+x that of "{}"|salted writes must be mergeable)", simple_design)};
+      R"(\d+ cache machines|[\d.]+x the storage of "{}"|salted writes must be mergeable)",
+      simple_design)};
   std::vector<std::string> parts;
   for (std::sregex_iterator at{price.begin(), price.end(), part}, end; at != end; ++at)
-    parts.push_back(std::regex_replace(at->str(), std::regex{"that of.*"}, "the storage"));
+    parts.push_back(std::regex_replace(at->str(), std::regex{" of \".*"}, ""));
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
