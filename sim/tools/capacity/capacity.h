@@ -25,8 +25,6 @@
 
 namespace shardsim {
 
-inline constexpr const char* kServiceTimesSetting = "/cluster/node/service";
-
 struct Capacities;
 
 struct CapacityOptions {

@@ -10,6 +10,7 @@
 #include "sim/tools/capacity/capacity.h"
 #include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/capacity/sizing_output.h"
+#include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"

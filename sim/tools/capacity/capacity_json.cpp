@@ -10,6 +10,7 @@
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/capacity/capacity.h"
 #include "sim/tools/capacity/sizing_output.h"
+#include "sim/tools/config/node_rate.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/load_probe.h"
 

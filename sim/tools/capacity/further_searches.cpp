@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "sim/config/quantities.h"
+#include "sim/tools/config/node_rate.h"
 
 namespace shardsim {
 

@@ -14,6 +14,7 @@
 #include "sim/engine/check.h"
 #include "sim/metrics/resource_kinds.h"
 #include "sim/scenario/run.h"
+#include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/size_units.h"
 #include "sim/tools/scorecard/wording/verdict_limits.h"

@@ -8,6 +8,7 @@
 namespace shardsim {
 
 inline constexpr const char* kNodeRateSetting = "/cluster/node/node_rate";
+inline constexpr const char* kServiceTimesSetting = "/cluster/node/service";
 
 FieldRow node_rate_description();
 

@@ -8,6 +8,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/text.h"
+#include "sim/tools/values/selection.h"
 
 namespace shardsim {
 
