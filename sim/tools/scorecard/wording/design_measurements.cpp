@@ -111,14 +111,15 @@ std::string measurements_legend(const std::vector<MeasurementRow>& rows) {
 }
 
 std::string move_times_note(const Ranking& ranking, bool is_of_chosen) {
-  const Scorecard& card = ranking.scorecards[0];
+  const Scorecard* const card = is_of_chosen ? &ranking.scorecards.at(0) : nullptr;
   std::vector<std::string> ranges;
   MoveCauses causes;
   for (const TimedMove& move : kTimedMoves) {
     std::vector<const PointRuns*> points;
     for (const PointRuns& point : ranking.points) {
       if (!(point.mean(move.time) > 0) ||
-          (is_of_chosen && without_challenge(point.values) != card.designs[card.chosen].values))
+          (card != nullptr &&
+           without_challenge(point.values) != card->designs[card->chosen].values))
         continue;
       points.push_back(&point);
       causes.add(move, first_run_of(point));
@@ -131,11 +132,11 @@ std::string move_times_note(const Ranking& ranking, bool is_of_chosen) {
     ranges.push_back(fmt::format("{} {}", move.name, from == to ? to : from + " to " + to));
   }
   if (ranges.empty()) return {};
-  const bool is_one_of_several = is_of_chosen && card.designs.size() > 1;
+  const bool is_one_of_several = card != nullptr && card->designs.size() > 1;
   const std::string why = causes.text();
   return fmt::format(
       "Times of moves{}: {}{}{}",
-      is_one_of_several ? " of \"" + ScorecardText{ranking, card}.name(card.chosen) + '"' : "",
+      is_one_of_several ? " of \"" + ScorecardText{ranking, *card}.name(card->chosen) + '"' : "",
       fmt::join(ranges, ", "), why.empty() ? "" : "; ", why);
 }
 
