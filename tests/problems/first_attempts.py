@@ -48,7 +48,7 @@ class FirstAttempts(CommandTest):
     def test_verdict_of_the_lab_covers_each_change(self):
         text = self.words("partition", "--strategies=modulo,jump", "--keys=100k", "--zipf=0", "--add=1", "--remove=2")
         shares = re.search(r"From 10 to 11 nodes, jump moves (.*)% of the data, and modulo (.*)%; "
-                           r"from 10 to 8 nodes, jump moves (.*)%, and modulo (.*)%\.$", text).groups()
+                           r"from 10 to 8 nodes, jump moves (.*)%, and modulo (.*)%; the keys", text).groups()
         # Modulo keeps a key if its hash has equal remainders: 10 of 110 values, and 8 of 40.
         for share, expected in zip(shares, (1 / 11, 10 / 11, 2 / 10, 32 / 40)):
             self.assert_within(float(share) / 100, expected, 0.05)

@@ -92,7 +92,7 @@ class Batches(CommandTest):
         self.assertEqual(self.card(config, write_batch=200)["result"], "recommended")
         card = self.card(config, **{"cluster.node.service.multi_put": "100us"})
         self.assertIsNone(card["breaking_point"]["write_batch"])
-        self.assertIn("batched writes (write_batch=200) are not enough", " ".join(card["verdict"]))
+        self.assertIn("write_batch=200 is not enough", " ".join(card["verdict"]))
 
 
 class Costs(CommandTest):

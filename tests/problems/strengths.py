@@ -70,10 +70,10 @@ class Strengths(CommandTest):
     def test_verbose_output_names_the_constants_that_change_a_recommendation(self):
         for system, design, challenge, constants in (
                 ("analytics", "by page", "batch jobs", ["partitions=120", "pane=500ms", "batch_events=300000",
-                                                        "scan_row 1us", "ops.event.p99 < 50ms", "20% headroom"]),
+                                                        "scan_row=1us", "ops.event.p99 < 50ms", "20% headroom"]),
                 ("video", "global indexes", "popular tag", ["trending_tag 0.95"]),
                 ("feed", "hybrid", "normal", ["feed.page=20", "challenge.window=500ms"]),
-                ("kv_store", "ring", "normal", ["get 190us, put 250us", "p99 < 100ms"])):
+                ("kv_store", "ring", "normal", ["get=190us", "put=250us", "p99 < 100ms"])):
             text = self.words("run", system, "--design", design, "--challenge", challenge, "--verbose")
             for constant in constants:
                 self.assertIn(constant, text)

@@ -65,11 +65,13 @@ class Searches(CommandTest):
         line = self.words("capacity", PLAIN, "-q", "--seeds=2", service="10us", **{"workload.keys.flash": crowd})
         self.assert_within(float(re.search(r"Max throughput: ([\d.]+)k", line)[1]), 25 / (0.5 + 0.5 / 6), 0.1)
 
-    def test_with_compaction_no_short_run_shows_that_a_size_holds(self):
+    def test_with_compaction_every_challenge_runs_in_full_at_the_size(self):
         config = {name: value for name, value in TINY.items() if name != "challenge"}
-        for compaction, is_short in (({}, True), ({"cluster.node.compaction": {"every": "1MB"}}, False)):
-            found = self.search(config, "--fewest-nodes", "--quick", cores=8, rate="30k", **compaction)
-            self.assertEqual(any(trial["screened"] and trial["holds"] for trial in found["trials"]), is_short)
+        compaction = {"cluster.node.compaction": {"every": "1MB"}}
+        found = self.search(config, "--fewest-nodes", "--quick", cores=8, rate="30k", **compaction)
+        trials = [trial for trial in found["trials"] if trial["nodes"] == found["sized"]["nodes"]]
+        self.assertTrue(trials)
+        self.assertEqual({t["challenge"] for t in trials if not t["screened"]}, {t["challenge"] for t in trials})
 
 
 main()
