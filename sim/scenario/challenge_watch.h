@@ -66,7 +66,7 @@ class ChallengeWatch {
   void raise_peak_utilization(const PerResource<double>& utilizations);
   /// Unknown if the cluster has no such quota.
   double quota_utilization(const ResourceDescription& quota) const;
-  /// measured(), with all failures of a short run, even the uncertain ones.
+  /// Like measured(), but keeps the failures that a short run is too short to be sure of.
   ChallengeMetrics observations() const;
   void watch_for_certain_overload(const Cluster& cluster);
   void watch_long_batches();

@@ -22,8 +22,8 @@ struct InstanceLoad {
   double variance{};  ///< of `demand`
 };
 
-/// A few batches give a rough variance, so each instance takes half of its variance from all. That
-/// of random arrivals is proportional to their work.
+/// The variance of a few batch means is noisy, so each instance's is averaged with a variance
+/// pooled over all instances. That is scaled by the instance's work, as for Poisson arrivals.
 void pool_variances(std::vector<InstanceLoad>& loads) {
   double demand = 0;
   double variance = 0;

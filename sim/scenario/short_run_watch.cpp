@@ -122,7 +122,8 @@ void ShortRunWatch::observe(const RunProgress& progress, const ChallengeRequests
   const ResourceEstimate& busiest = estimate_->busiest();
   const DemandInterval known = interval();
   const double threshold = scenario_.challenge.demand_threshold.value_or(1);
-  // Above the threshold, it goes on only while it may yet show that the design holds, or overload.
+  // Above the demand threshold, the run continues only while more time could show that the design
+  // holds, or that a node is overloaded.
   const bool is_near_saturation = kLimitingUtilization < busiest.peak && busiest.peak < kSaturated;
   const bool is_decided =
       known.max <= threshold || (known.min > threshold && (may_hold() || is_near_saturation));

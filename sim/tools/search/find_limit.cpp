@@ -77,7 +77,7 @@ class LimitFinder {
     return position >= 0 && value_at(position) == trial.load ? position : -1;
   }
 
-  /// A failure rules out its value for good, while a pass is confirmed at the answer.
+  /// A failure rules out its value permanently, while a pass is confirmed at the answer.
   bool can_bracket(const LoadOutcome& trial) const {
     return goal_.is_met_by(trial) || goal_.is_decided_by(trial);
   }

@@ -12,7 +12,7 @@
 namespace shardsim {
 
 inline constexpr std::uint32_t kConfirmingSeeds = 5;
-/// A demand within this margin of the highest one with headroom is confirmed under further seeds.
+/// A cell is repeated under further seeds if its demand is this close to 100% minus the headroom.
 inline constexpr double kCloseMargin = 0.05;
 /// If the ten hottest keys have this share of the requests, their placement decides the demand.
 inline constexpr double kFewKeysShare = 0.25;

@@ -221,7 +221,8 @@ TEST(Moves, MigrationsFillNewNodesInParallelAtThrottleRate) {
   NodeConfig node;
   node.servers = 2;
   node.service.stream = Durations{Distribution::constant(20e3)};
-  // About one seed in 15 takes longer, so the median of seven does once in 1,500 times.
+  // One of 15 measured seeds exceeded the tolerance. At that rate, the median of seven seeds has a
+  // false-positive rate of about 0.1%.
   std::vector<double> times_s;
   for (std::uint64_t seed = 1; seed <= 7; ++seed) {
     RebalanceFixture fixture{{.strategy = "rendezvous",
