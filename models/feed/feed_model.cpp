@@ -24,7 +24,6 @@
 #include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
-#include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
 
@@ -86,15 +85,6 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
   std::vector<std::string> featured_metrics() const override {
     if (!config_.watch.on) return {};
     return {"/metrics/feed/watched/to_all_us"};
-  }
-  std::vector<std::string> derived_assumptions(std::uint64_t users) const override {
-    std::vector<std::string> all;
-    for (const DerivedQuantity& q : derived_quantities(users)) {
-      all.push_back(fmt::format(
-          "{} {}", q.value < 100 ? fmt::format("{:.3g}", q.value) : readable_count(q.value),
-          q.title));
-    }
-    return all;
   }
   std::vector<std::string> deciding_settings() const override {
     return {fmt::format("feed.page={}", config_.page)};

@@ -100,6 +100,7 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
     return {.mechanism_sections = {"/orders/split"},
             .mechanism_values = {"global", "async"},
             .terms = {{"/orders/order_ids", "with_shard", "shard in the order ID"}},
+            .inputs_of_fan_out = {"/orders"},
             .stores_by_arrival_rate = true,
             .has_lists_per_key = true};
   }

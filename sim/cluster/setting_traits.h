@@ -33,8 +33,10 @@ struct SettingTraits {
   bool data_file_overrides{};
   /// A sweep of one of these changes StatedAssumptions::deciding_costs().
   std::vector<std::string_view> inputs_of_costs{};
-  /// A sweep of one of these changes StatedAssumptions::derived_assumptions().
+  /// A sweep of one of these changes StatedAssumptions::derived_assumptions() or DerivedQuantities.
   std::vector<std::string_view> inputs_of_assumptions{};
+  /// A sweep of one of these changes StatedAssumptions::settings_of_fan_out().
+  std::vector<std::string_view> inputs_of_fan_out{};
   bool stores_by_arrival_rate{};  ///< a retention keeps the inserts of the workload's rate
   bool has_lists_per_key{};       ///< a user expects that a popular key stores a longer list
   bool has_own_stored_sizes{};    ///< to which /cluster/node/record_overhead adds nothing

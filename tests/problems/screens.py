@@ -59,9 +59,21 @@ class Screens(CommandTest):
         self.assertNotIn("1 seed", self.words("run", PROBLEM, "--challenge=normal", "--seeds=2"))
 
     def test_order_ids_are_named_where_they_cause_a_scatter_gather(self):
-        for options, is_named in ((["--over=partition_by=customer,order"], True), (["--design=by customer"], False)):
-            words = self.words("run", "orders", "--challenge=normal", *options, customers=1000, **SHORT)
-            self.assertEqual("(order_ids=random)" in words, is_named)
+        for option in ("--over=partition_by=customer,order", "--over=partition_by=order,customer",
+                       "--design=by customer"):
+            words = self.words("run", "orders", "--challenge=normal", option, customers=1000, **SHORT)
+            self.assertEqual("(order_ids=random)" in words, option.startswith("--over"), option)
+
+    def test_stated_followees_are_not_listed_as_assumed(self):
+        options = ("run", "feed", "--design=on read", "--challenge=normal", "--verbose")
+        self.assertIn("followees per user", self.words(*options, users=10_000, celebrity=2_000, **SHORT))
+        self.assertNotIn("followees per user", self.words(*options, users=10_000, follows=30, **SHORT))
+
+    def test_crowded_table_names_resources_in_footnotes(self):
+        challenges = {f"challenge {i}": {"rate_factor": 1 + i / 10} for i in range(4)}
+        config = PROBLEM | {"designs": {"plain": {}}, "challenges": challenges}
+        screen = self.say("run", config, nodes=1, rate=100, disk="40MB")
+        self.assertRegex(screen, r"plain( +52%(¹|\^1)){5}\n  (¹|\^1) disk space\n")
 
     def test_assumed_load_is_named_in_a_selection_without_normal_load(self):
         self.assertIn("Assumed load", self.words("run", "kv_store", "--design=ring", "--challenge=join", nodes=6))

@@ -81,7 +81,8 @@ class CapacitySearch {
                      adapt_fraction_done_callback(has_challenges_ ? nullptr : options.progress)}) {
     if (has_challenges_) validate_options_for_challenges(config, options);
     for (std::size_t i = 0; i < config.points.size(); i += runs_per_design(config)) {
-      if (has_challenges_) trials_.emplace_back(config, i, options, [this] { count_trial(); });
+      if (has_challenges_)
+        trials_.emplace_back(config, i, options, [this](bool is_short) { count_trial(is_short); });
       const Scenario e = config.scenario(i);
       if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
       if (options.rate) reject_one_price_for_different_machines(config.first->cluster, e.cluster);
@@ -304,16 +305,19 @@ class CapacitySearch {
     return trials_[index].config_at(first, 0).scenario(0);
   }
 
-  /// A search with challenges is one request to the runner, so its progress counts its own runs.
-  void count_trial() {
-    constexpr double kNearlyDone = 0.95;
+  /// A search with challenges is one request to the runner, so its progress counts its own full
+  /// runs. Their number is only estimated, so some always count as still to come.
+  void count_trial(bool is_short) {
+    constexpr double kMinRemainingShare = 0.2;
     const std::size_t passes = is_quick_sizing(config_, options_)
                                    ? options_.seeds
                                    : 1 + (options_.rate ? 2 : 1) * options_.seeds;
     const std::size_t tests = config_.runs() / config_.replications * passes;
     const double expected =
         static_cast<double>(tests) + kRunsPerSearch * static_cast<double>(designs_.size());
-    if (options_.progress) options_.progress(std::min(++finished_trials_ / expected, kNearlyDone));
+    const double finished = finished_trials_ += is_short ? 0 : 1;
+    if (options_.progress)
+      options_.progress(finished / std::max(expected, finished + kMinRemainingShare * expected));
   }
 
   LimitSearch make_first_seed_capacity_search(const SearchedDesign& design) const {

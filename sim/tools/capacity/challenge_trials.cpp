@@ -31,7 +31,8 @@ bool may_move_or_lose_data(const Scenario& scenario) {
 }  // namespace
 
 ChallengeTrials::ChallengeTrials(const ConfigFile& config, std::size_t point,
-                                 const CapacityOptions& options, std::function<void()> after_run)
+                                 const CapacityOptions& options,
+                                 std::function<void(bool is_short)> after_run)
     : config_(config),
       options_(options),
       after_run_(std::move(after_run)),
@@ -109,7 +110,7 @@ LoadOutcome ChallengeTrials::run(const TrialRequest& request, std::uint32_t cach
   trial.relief = outcome.metrics->challenge()->relief;
   finished_.push_back(std::move(trial));
   harms_.emplace_back(outcome.metrics->numbers()).keep_only(flag_metrics());
-  after_run_();
+  after_run_(outcome.is_short());
   return outcome;
 }
 

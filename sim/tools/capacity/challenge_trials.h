@@ -26,7 +26,7 @@ class ChallengeTrials {
   /// `point` is the design's first. `after_run` is called in the search's thread. Throws UsageError
   /// if the config has no arrival rate to vary.
   ChallengeTrials(const ConfigFile& config, std::size_t point, const CapacityOptions& options,
-                  std::function<void()> after_run);
+                  std::function<void(bool is_short)> after_run);
 
   /// The configured rate, without what a challenge adds.
   double configured_rate() const { return rate_.per_s; }
@@ -49,7 +49,7 @@ class ChallengeTrials {
 
   const ConfigFile& config_;
   const CapacityOptions& options_;
-  std::function<void()> after_run_;
+  std::function<void(bool is_short)> after_run_;
   Selection design_;
   std::uint32_t configured_nodes_{};
   std::vector<std::string> challenges_;  ///< in the order of their first runs

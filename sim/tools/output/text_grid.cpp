@@ -1,5 +1,8 @@
 #include "sim/tools/output/text_grid.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -7,6 +10,8 @@
 #include <span>
 #include <sstream>
 #include <utility>
+
+#include "sim/tools/values/selection.h"
 
 namespace shardsim {
 
@@ -60,13 +65,27 @@ bool fit_grid_columns(const TextGrid& grid, std::size_t room, GridLayout& layout
   }
 }
 
-TextGrid with_narrow_texts(TextGrid grid) {
+/// Uses the narrow texts, and returns a line with their footnotes, if they have any.
+std::string narrow_cells(TextGrid& grid, const Terminal& terminal) {
+  constexpr std::array kSuperscripts{"¹", "²", "³", "⁴", "⁵", "⁶", "⁷", "⁸", "⁹"};
+  const auto symbol = [&](std::size_t i) {
+    return terminal.utf8 && i < kSuperscripts.size() ? std::string{kSuperscripts[i]}
+                                                     : fmt::format("^{}", i + 1);
+  };
+  std::vector<std::string> footnotes;
   for (std::vector<GridCell>& row : grid) {
     for (GridCell& cell : row) {
-      if (!cell.narrow_text.empty()) cell.text = cell.narrow_text;
+      if (cell.narrow_text.empty()) continue;
+      cell.text = cell.narrow_text;
+      if (cell.footnote.empty()) continue;
+      append_unique(footnotes, cell.footnote);
+      cell.text += symbol(static_cast<std::size_t>(std::ranges::find(footnotes, cell.footnote) -
+                                                   footnotes.begin()));
     }
   }
-  return grid;
+  if (footnotes.empty()) return {};
+  for (std::size_t i = 0; i < footnotes.size(); ++i) footnotes[i].insert(0, symbol(i) + " ");
+  return wrap_text(fmt::format("{}", fmt::join(footnotes, "; ")), terminal.width, 2) + "\n";
 }
 
 TextGrid with_marks_as_text(TextGrid grid, const Terminal& terminal) {
@@ -119,7 +138,7 @@ std::string terminal_grid(const TextGrid& marked, const Terminal& terminal) {
   TextGrid shown = grid;
   GridLayout layout;
   const auto fits = [&] { return fit_grid_columns(shown, terminal.width, layout); };
-  if (!fits()) shown = with_narrow_texts(grid);
+  const std::string footnotes = fits() ? "" : narrow_cells(shown, terminal);
   if (!fits()) layout.indent = 0;
   if (!fits() && grid[0].size() > 2) {
     const std::ptrdiff_t middle = 1 + std::ssize(grid[0]) / 2;
@@ -132,7 +151,7 @@ std::string terminal_grid(const TextGrid& marked, const Terminal& terminal) {
   std::string text;
   for (const std::vector<GridCell>& row : shown)
     text += grid_row_text(row, &row == shown.data(), layout, terminal);
-  return text;
+  return text + footnotes;
 }
 
 }  // namespace shardsim

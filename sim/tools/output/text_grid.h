@@ -17,6 +17,7 @@ struct GridCell {
   Ink ink{Ink::plain};
   std::string narrow_text{};  ///< replaces `text` where space is short; may be empty
   GridMark mark{};            ///< precedes the text, and gives it a color
+  std::string footnote{};     ///< what `narrow_text` omits
 };
 
 /// Rows of equal length. The first row has the headings, and the first column the labels. All

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "sim/cluster/derived_quantities.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
@@ -148,6 +149,17 @@ std::string describe_free_caches(const SetupSettings& setup) {
              : fmt::format("{} free caches or coalescers that never fail (store.caches)", count);
 }
 
+/// Those of the first point that has any.
+std::vector<AssumedSetting> settings_of_fan_out(const SetupSettings& setup) {
+  const ConfigFile& config = setup.config();
+  const bool may_differ = is_any_swept(setup, traits_of_setup(setup).inputs_of_fan_out);
+  auto settings = setup.scenario().system_part<StatedAssumptions>().settings_of_fan_out();
+  for (std::size_t point = config.replications;
+       may_differ && settings.empty() && point < config.points.size(); point += config.replications)
+    settings = config.known_scenario(point)->system_part<StatedAssumptions>().settings_of_fan_out();
+  return settings;
+}
+
 /// The user then gave a count or a total share, and equal keys are an assumption.
 bool has_distribution_from_shorthand(const SetupSettings& setup) {
   constexpr std::string_view kSetting = "/workload/keys/distribution";
@@ -232,9 +244,14 @@ class AssumedDefaults {
   }
 
   /// `assignment` is "name=value".
+  std::string setting_of(const std::string& assignment) const {
+    return to_json_pointer(full_setting_name(assignment.substr(0, assignment.find('=')),
+                                             setup_.scenario().system().name));
+  }
+
   void add_assignment(std::string assignment) {
     const std::string name = assignment.substr(0, assignment.find('='));
-    std::string setting = to_json_pointer(full_setting_name(name, setup_.scenario().system().name));
+    std::string setting = setting_of(assignment);
     if (name.starts_with("consistency")) setting = "/store";
     Relevance relevance = routine;
     if (name == "zipf") {
@@ -307,9 +324,25 @@ class AssumedDefaults {
         setup_.setting_as_text("/workload/history/follows_skew") == "false")
       add("/workload", "skew affects only the load, not the stored data", possible);
     if (is_any_swept(setup_, traits_of_setup(setup_).inputs_of_assumptions)) return;
-    const std::string keys = has_trace ? "" : setup_.setting_as_text("/workload/keys/count");
-    for (std::string& text : system.derived_assumptions(std::strtoull(keys.c_str(), nullptr, 10)))
-      add("/workload", std::move(text));
+    for (std::string& text : system.derived_assumptions()) add("/workload", std::move(text));
+    if (!has_trace) add_derived_quantities();
+  }
+
+  /// "20 followees per user", unless the user has stated that quantity.
+  void add_derived_quantities() {
+    const std::uint64_t keys =
+        std::strtoull(setup_.setting_as_text("/workload/keys/count").c_str(), nullptr, 10);
+    for (const DerivedQuantity& q :
+         setup_.scenario().system_part<DerivedQuantities>().derived_quantities(keys)) {
+      const auto is_stated = [&](const std::string& assignment) {
+        return setting_of(assignment) == q.setting;
+      };
+      if (std::ranges::any_of(setup_.stated().given, is_stated)) continue;
+      add("/workload",
+          fmt::format("{} {}",
+                      q.value < 100 ? fmt::format("{:.3g}", q.value) : readable_count(q.value),
+                      q.title));
+    }
   }
 
   void add_costs() {
@@ -342,8 +375,7 @@ class AssumedDefaults {
   bool is_imported() const { return setup_.find_setting("/store/shards/file") != nullptr; }
 
   void add_routing() {
-    for (const AssumedSetting& assumed :
-         setup_.scenario().system_part<StatedAssumptions>().settings_of_fan_out())
+    for (const AssumedSetting& assumed : settings_of_fan_out(setup_))
       add_value(assumed.pointer, assumed.wording, decisive);
     if (setup_.setting_as_text("/store/replication/replicas") != "1") {
       if (setup_.has_replica_sets()) {

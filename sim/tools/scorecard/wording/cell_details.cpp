@@ -214,7 +214,8 @@ GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell) {
       (cell.is_overloaded() ? cell.needs.highest_load() : cell.needs.highest()).resource;
   if (text.shows_demand(cell) && resource != ResourceKind::cpu) {
     shown.narrow_text = shown.text + after_errors;
-    shown.text += fmt::format(" {}", description_of(resource).label());
+    shown.footnote = description_of(resource).label();
+    shown.text += " " + shown.footnote;
   } else if (shown.text.ends_with(" errors") && cell.errors > kUsualFailures) {
     shown.narrow_text =
         cell.errors >= 0.01 ? fmt::format("{:.0f}% err", 100 * cell.errors) : "<1% err";
