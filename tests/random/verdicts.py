@@ -7,7 +7,7 @@ that run from its ordinary metrics, by operation. It reads no verdict of that ru
 `challenge` only if its extra requests need one. Large clusters get slower cores, which bounds the cost.
 
 The exit status is 1 if a cell holds with headroom although its long run fails. A seed always gives the
-same result; docs/holds.md has the rates of disagreement.
+same result; docs/reality.md has the rates of disagreement.
 
     tests/random/verdicts.py BINARY --seeds $(seq 200)
 """

@@ -77,7 +77,7 @@ std::string challenge_run_line(const RunRecord& run);
 
 nlohmann::ordered_json seed_check_json(const SeedCheck& check);
 
-/// The member `scorecards` of summary.json; see docs/challenges.md.
+/// The member `scorecards` of summary.json; see docs/results.md.
 nlohmann::ordered_json scorecards_json(const Ranking& ranking);
 
 }  // namespace shardsim
