@@ -21,7 +21,7 @@
 namespace shardsim::docs {
 namespace {
 
-/// A command after the prompt "$ ", and its documented output.
+/// A command after the prompt "$ ", with its continuation lines, and its documented output.
 struct ConsoleExample {
   std::string command;
   std::string output;
@@ -33,6 +33,8 @@ std::vector<ConsoleExample> parse_console_block(const std::string& block) {
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("$ ")) {
       all.push_back({line.substr(2), ""});
+    } else if (!all.empty() && all.back().command.ends_with('\\')) {
+      all.back().command += "\n" + line;
     } else if (!all.empty()) {
       all.back().output += line + "\n";
     }
