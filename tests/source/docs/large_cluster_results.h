@@ -34,10 +34,11 @@ class LargeClusterResult {
     return parse_rate(JsonValue::of_string(rate_text())).value.value_or(Rate{0}).per_second;
   }
 
-  /// For a result with one failed cell.
+  /// For a result with one failed cell, whose verdict ends with the cause.
   std::string failure() const {
-    return fmt::format(R"(fails in "{}" at {} ops/s, where {})", limiting_challenge(), rate_text(),
-                       design().at("cells").at(0).at("reason").get<std::string>());
+    const std::string verdict = card().at("verdict").at(0);
+    return fmt::format(R"(fails in "{}" at {} ops/s{})", limiting_challenge(), rate_text(),
+                       verdict.substr(verdict.find(", where ")));
   }
 
  private:

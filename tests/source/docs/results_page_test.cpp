@@ -152,8 +152,9 @@ std::string large_cluster_table() {
   }
   return text +
          "\nThe nodes have one core, and mean CPU is under normal load. The celebrity has 40M "
-         "followers. **These rates leave little "
-         "headroom, and in `orders` none.** In four systems, a rival was only shown to fail where "
+         "followers. **Five of these rates leave little "
+         "headroom, and `time_series` also fails at some lower ones.** In four systems, a rival "
+         "was only shown to fail where "
          "this design does too, so it may be as good.\n";
 }
 
