@@ -58,7 +58,7 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
       operations_ = with_batched_writes(analytics.operations, config_.write_batch);
   }
   std::span<const Operation> configured_operations() const override { return operations_; }
-  std::vector<std::string> derived_assumptions() const override {
+  std::vector<std::string> derived_assumptions(std::uint64_t /*clients*/) const override {
     return {write_batch_text(config_.write_batch, "events")};
   }
   UsualBatch usual_batch() const override {

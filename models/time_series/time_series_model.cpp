@@ -48,7 +48,7 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
     if (config_.devices_per_write() > 1 && operations_.empty())
       operations_ = with_batched_writes(time_series.operations, config_.write_batch);
   }
-  std::vector<std::string> derived_assumptions() const override {
+  std::vector<std::string> derived_assumptions(std::uint64_t /*devices*/) const override {
     std::vector<std::string> all{write_batch_text(config_.devices_per_write(), "reports")};
     const std::string_view usual =
         config_.preset == 0 ? "" : time_series_presets()[config_.preset - 1].client_batches;

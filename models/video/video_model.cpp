@@ -77,7 +77,7 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
     return all;
   }
   /// Only further pages, or a filter on another list, can reach the limit on a list's entries.
-  std::vector<std::string> derived_assumptions() const override {
+  std::vector<std::string> derived_assumptions(std::uint64_t /*key_count*/) const override {
     const bool filters_a_list = !config_.has_table_partitioned_by(VideosBy::creator_and_tag) &&
                                 (config_.has_table_partitioned_by(VideosBy::creator) ||
                                  config_.has_table_partitioned_by(VideosBy::tag));

@@ -27,7 +27,9 @@ class StatedAssumptions {
  public:
   virtual ~StatedAssumptions() = default;
   /// What decides the result although no setting has its value: "lists end after 1,000 entries".
-  virtual std::vector<std::string> derived_assumptions() const { return {}; }
+  virtual std::vector<std::string> derived_assumptions(std::uint64_t /*key_count*/) const {
+    return {};
+  }
   /// The settings without short names that can change a scorecard's recommendation, with their
   /// values: "feed.page=20".
   virtual std::vector<std::string> deciding_settings() const { return {}; }

@@ -324,14 +324,14 @@ class AssumedDefaults {
         setup_.setting_as_text("/workload/history/follows_skew") == "false")
       add("/workload", "skew affects only the load, not the stored data", possible);
     if (is_any_swept(setup_, traits_of_setup(setup_).inputs_of_assumptions)) return;
-    for (std::string& text : system.derived_assumptions()) add("/workload", std::move(text));
-    if (!has_trace) add_derived_quantities();
+    const std::string count = has_trace ? "" : setup_.setting_as_text("/workload/keys/count");
+    const std::uint64_t keys = std::strtoull(count.c_str(), nullptr, 10);
+    for (std::string& text : system.derived_assumptions(keys)) add("/workload", std::move(text));
+    add_derived_quantities(keys);
   }
 
   /// "20 followees per user", unless the user has stated that quantity.
-  void add_derived_quantities() {
-    const std::uint64_t keys =
-        std::strtoull(setup_.setting_as_text("/workload/keys/count").c_str(), nullptr, 10);
+  void add_derived_quantities(std::uint64_t keys) {
     for (const DerivedQuantity& q :
          setup_.scenario().system_part<DerivedQuantities>().derived_quantities(keys)) {
       const auto is_stated = [&](const std::string& assignment) {
