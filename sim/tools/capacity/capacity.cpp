@@ -305,8 +305,8 @@ class CapacitySearch {
     return trials_[index].config_at(first, 0).scenario(0);
   }
 
-  /// A search with challenges is one request to the runner, so its progress counts its own full
-  /// runs. Their number is only estimated, so some always count as still to come.
+  /// Reports progress as finished full runs over expected ones. A search may need more runs than
+  /// expected, so at least kMinRemainingShare of that estimate always counts as remaining.
   void count_trial(bool is_short) {
     constexpr double kMinRemainingShare = 0.2;
     const std::size_t passes = is_quick_sizing(config_, options_)

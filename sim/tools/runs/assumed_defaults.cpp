@@ -149,7 +149,7 @@ std::string describe_free_caches(const SetupSettings& setup) {
              : fmt::format("{} free caches or coalescers that never fail (store.caches)", count);
 }
 
-/// Those of the first point that has any.
+/// The settings that cause a scatter-gather, at the first point of the sweep that has any.
 std::vector<AssumedSetting> settings_of_fan_out(const SetupSettings& setup) {
   const ConfigFile& config = setup.config();
   const bool may_differ = is_any_swept(setup, traits_of_setup(setup).inputs_of_fan_out);
@@ -330,7 +330,8 @@ class AssumedDefaults {
     add_derived_quantities(keys);
   }
 
-  /// "20 followees per user", unless the user has stated that quantity.
+  /// Adds each derived workload quantity that the user has not stated, such as "20 followees per
+  /// user".
   void add_derived_quantities(std::uint64_t keys) {
     for (const DerivedQuantity& q :
          setup_.scenario().system_part<DerivedQuantities>().derived_quantities(keys)) {
