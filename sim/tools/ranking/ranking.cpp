@@ -193,6 +193,19 @@ class DesignRanker {
     return designs;
   }
 
+  /// A design with a wide interval is among the leaders even if others have better means, so only
+  /// those after the last leader in `order` can be behind all.
+  std::optional<std::size_t> best_design_behind_all_leaders(const Contest& c,
+                                                            const Designs& order) const {
+    const auto after_leaders = std::next(std::ranges::find(order, c.leaders.back()));
+    const auto found = std::find_if(after_leaders, order.end(), [&](std::size_t d) {
+      return std::ranges::all_of(c.leaders, [&](std::size_t leader) {
+        return test_lead_significance(leader, d, c.metric) == Lead::clear;
+      });
+    });
+    return found == order.end() ? std::nullopt : std::optional{*found};
+  }
+
   Contest compare_by_metric(const Designs& designs, const std::string& metric) const {
     Contest c{.metric = metric, .settled = true};
     const Designs order = sorted_by(designs, metric);
@@ -202,7 +215,6 @@ class DesignRanker {
     for (const std::size_t d : std::span{order}.subspan(1)) {
       const Lead l = test_lead_significance(order[0], d, metric);
       if (!c.rival) c.rival = d;
-      if (l == Lead::clear && !c.beaten) c.beaten = d;
       if (l == Lead::clear) continue;
       c.leaders.push_back(d);
       c.settled = c.settled && l == Lead::settled_tie;
@@ -210,6 +222,7 @@ class DesignRanker {
       c.result = l == Lead::uncertain ? Contest::Result::inconclusive : Contest::Result::tie;
       if (l == Lead::uncertain) c.rival = d;
     }
+    c.beaten = best_design_behind_all_leaders(c, order);
     // An estimate and a capped demand are optimistic: they can put a design behind, but not ahead.
     const PointRuns& leader = r_.points[order[0]];
     if (c.rival &&

@@ -89,7 +89,7 @@ struct Contest {
   std::optional<std::size_t> rival{};
   Estimate ratio{};                     ///< the first leader's mean over the rival's
   bool settled{};                       ///< more seeds would not change the result
-  std::optional<std::size_t> beaten{};  ///< the best design that is not among the leaders
+  std::optional<std::size_t> beaten{};  ///< the best design that is clearly behind every leader
 };
 
 /// A headline metric in which another design is significantly better than a leading one.

@@ -83,6 +83,25 @@ TEST_F(RankingRule, TieNamesWhatItBeats) {
   EXPECT_EQ(outcomes(), (Words{"behind", "tie", "tie"}));
 }
 
+TEST_F(RankingRule, TieNamesNoDesignThatIsCloseToOneLeader) {
+  add("first", {{kMaxThroughput, 20e3}});
+  add("second", {{kMaxThroughput, 18.5e3}});
+  add("third", {{kMaxThroughput, 17.5e3}});
+  EXPECT_EQ(outcomes(), (Words{"tie", "tie", "behind"}));
+  EXPECT_EQ(verdict().find("ahead of"), std::string::npos) << verdict();
+  add("last", {});
+  EXPECT_TRUE(verdict().ends_with("; both ahead of last (10.0k ops/s)")) << verdict();
+}
+
+TEST_F(RankingRule, NoisyLeaderIsNotAheadOfADesignWithABetterMean) {
+  add("first", {{kMaxThroughput, 40e3}});
+  add("steady", {{kMaxThroughput, 30e3}});
+  add("noisy", {{kMaxThroughput, 2e3}});
+  runs_.back().metrics = runs_.front().metrics;
+  EXPECT_EQ(outcomes(), (Words{"inconclusive", "behind", "inconclusive"}));
+  EXPECT_EQ(verdict().find("ahead of"), std::string::npos) << verdict();
+}
+
 TEST_F(RankingRule, LosingDataIsNoWayToMeetTheSlo) {
   criteria_.objective = {{.metric = kP99, .at_most = 800}};
   add("lossy", {{kP99, 500}, {kRejected, 100}});
