@@ -246,7 +246,7 @@ class RankingWriter {
     const Contest& c =
         group.contest.beaten || !group.undecided_by_p99 ? group.contest : *group.undecided_by_p99;
     if (!c.beaten) return {};
-    return fmt::format("; {} ahead of {}", c.leaders.size() == 2 ? "both" : "all",
+    return fmt::format("; {} ahead of {}", group.contest.leaders.size() == 2 ? "both" : "all",
                        format_design_with_value(*c.beaten, c.metric));
   }
 

@@ -93,6 +93,14 @@ TEST_F(RankingRule, TieNamesNoDesignThatIsCloseToOneLeader) {
   EXPECT_TRUE(verdict().ends_with("; both ahead of last (10.0k ops/s)")) << verdict();
 }
 
+TEST_F(RankingRule, TieAfterATieInP99CountsItsOwnLeaders) {
+  add("first", {{kMaxThroughput, 20e3}});
+  add("second", {{kMaxThroughput, 18.5e3}});
+  add("third", {{kMaxThroughput, 17.5e3}});
+  add("slow", {{kP99, 9000}});
+  EXPECT_TRUE(verdict().ends_with("; both ahead of slow (9.00ms)")) << verdict();
+}
+
 TEST_F(RankingRule, NoisyLeaderIsNotAheadOfADesignWithABetterMean) {
   add("first", {{kMaxThroughput, 40e3}});
   add("steady", {{kMaxThroughput, 30e3}});
