@@ -193,8 +193,9 @@ class DesignRanker {
     return designs;
   }
 
-  /// A design with a wide interval is among the leaders even if others have better means, so only
-  /// those after the last leader in `order` can be behind all.
+  /// The best design that is significantly worse than every leader. `order` is sorted by mean, best
+  /// first. A leader with a wide confidence interval can come late in it, so the search starts
+  /// after the last leader.
   std::optional<std::size_t> best_design_behind_all_leaders(const Contest& c,
                                                             const Designs& order) const {
     const auto after_leaders = std::next(std::ranges::find(order, c.leaders.back()));

@@ -34,7 +34,8 @@ class LargeClusterResult {
     return parse_rate(JsonValue::of_string(rate_text())).value.value_or(Rate{0}).per_second;
   }
 
-  /// For a result with one failed cell, whose verdict ends with the cause.
+  /// The challenge, rate and cause of the result's only failed cell. The cause is the clause of the
+  /// verdict that starts with ", where".
   std::string failure() const {
     const std::string verdict = card().at("verdict").at(0);
     return fmt::format(R"(fails in "{}" at {} ops/s{})", limiting_challenge(), rate_text(),
