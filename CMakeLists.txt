@@ -49,8 +49,6 @@ target_compile_options(
 # Boost 1.74 otherwise uses std::unary_function, which libc++ has removed.
 target_compile_definitions(shardsim_flags INTERFACE $<$<CXX_COMPILER_ID:Clang,AppleClang>:BOOST_NO_CXX98_FUNCTION_BASE>)
 
-target_compile_definitions(shardsim_flags INTERFACE SHARDSIM_OWN_BUILD) # see sim/scenario/registries.h
-
 set(public_libraries ${fmt_target} Boost::headers shardsim::Random123 Threads::Threads)
 set(header_libraries nlohmann_json::nlohmann_json CLI11::CLI11 shardsim::md5)
 # libpg_query comes after xxhash, of which it has a copy.
@@ -85,12 +83,11 @@ target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD OFF
                                           VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # Every header must be self-contained. Either its source file includes it first, which a test checks, or
-# it belongs to the file set `headers_alone`, which CMake verifies. The headers in sim/compat each include
-# most of the tools, so the target `compat_headers` compiles them together.
+# it belongs to the file set `headers_alone`, which CMake verifies.
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h advisor/*.h)
 foreach(header IN LISTS headers)
   string(REGEX REPLACE "\\.h$" ".cpp" source ${header})
-  if(EXISTS ${source} OR header MATCHES "/sim/compat/[^/]+$")
+  if(EXISTS ${source})
     list(APPEND other_headers ${header})
   else()
     list(APPEND headers_alone ${header})
@@ -103,8 +100,6 @@ target_sources(
 set_target_properties(shardsim PROPERTIES INTERFACE_HEADER_SETS_TO_VERIFY headers_alone)
 target_link_libraries(shardsim PUBLIC ${public_libraries} PRIVATE $<BUILD_INTERFACE:shardsim_flags>
                                                                   ${private_libraries})
-
-include(cmake/moved_headers.cmake)
 
 # The shardsim executable.
 if(SHARDSIM_COMMAND)

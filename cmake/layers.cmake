@@ -43,7 +43,6 @@ add_layer(tools
                   sim/tools/assessment sim/tools/measurements sim/tools/help sim/tools/diagnosis sim/tools/runs
                   sim/tools/search sim/tools/scorecard/runs sim/tools/capacity sim/tools/breakeven sim/tools/advise
                   sim/tools/sweep sim/tools/why sim/tools/fit sim/tools/report sim/tools/compare sim/tools/cli
-                  sim/compat
           USES base products core)
 add_unit(ranking OPTIONS ${tool}
          SOURCES sim/tools/values/* sim/tools/output/* sim/tools/settings/* sim/tools/stats/* sim/tools/ranking/*
@@ -52,7 +51,7 @@ add_unit(ranking OPTIONS ${tool}
 add_unit(runs OPTIONS ${tool}
          SOURCES sim/tools/runs/* sim/tools/scorecard/runs/* sim/tools/search/* sim/tools/capacity/*
                  sim/tools/breakeven/* sim/tools/advise/* sim/tools/sweep/*)
-add_unit(cli OPTIONS ${cold} SOURCES sim/tools/cli/* sim/tools/help/* sim/compat/*)
+add_unit(cli OPTIONS ${cold} SOURCES sim/tools/cli/* sim/tools/help/*)
 add_unit(analysis OPTIONS ${cold} SOURCES sim/*)
 
 add_layer(advisor

@@ -139,25 +139,12 @@ add_test(NAME lists.NameExistingTests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_
 add_test(NAME stages.AreSelectedAndResumed COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/source/check_stages)
 set_tests_properties(lists.NameExistingTests stages.AreSelectedAndResumed PROPERTIES LABELS tidy)
 
-target_compile_definitions(released_test PRIVATE SHARDSIM_ALLOW_OLD_NAMES)
-add_test(NAME released.OldNamesAreErrorsOnlyInOurOwnBuild
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released/check_aliases ${CMAKE_CXX_COMPILER})
-set_tests_properties(released.OldNamesAreErrorsOnlyInOurOwnBuild PROPERTIES LABELS tidy)
-
 # Tests compare ketama with libmemcached's, and are skipped where that library is missing.
 pkg_check_modules(libmemcached IMPORTED_TARGET libmemcached)
 if(libmemcached_FOUND)
   target_link_libraries(models_test PRIVATE PkgConfig::libmemcached)
   target_compile_definitions(models_test PRIVATE SHARDSIM_HAS_LIBMEMCACHED)
 endif()
-
-# The library includes none of the compatibility headers, so this target compiles them.
-file(GLOB compat_headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/compat/*.h)
-list(TRANSFORM compat_headers REPLACE "^.+$" "#include \"\\0\"\n")
-string(JOIN "" compat_headers ${compat_headers})
-file(CONFIGURE OUTPUT compat_headers.cpp CONTENT "${compat_headers}")
-add_library(compat_headers OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/compat_headers.cpp)
-target_link_libraries(compat_headers PRIVATE shardsim)
 
 # The fuzz targets: the test replays their corpus, and the preset `fuzz` links them with libFuzzer.
 target_sources(random_test PRIVATE random/fuzz/targets.cpp)

@@ -6,7 +6,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim::workloads {
@@ -62,9 +61,5 @@ class Arrivals {
 
 /// Creates the arrival process; null for closed_loop, where clients schedule their own requests.
 std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& config, std::uint64_t seed);
-
-SHARDSIM_ALIAS(inline void describe_process(ArrivalsConfig& config, ArrivalProcess process,
-                                            Fields& settings),
-               describe_arrival_process_fields(config, process, settings))
 
 }  // namespace shardsim::workloads

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {
@@ -18,8 +17,5 @@ std::unique_ptr<WorkloadFactory> make_built_in_workload_factory();
 /// What `list workloads` and `explain` show: key distributions, arrival processes, presets and
 /// profiles.
 std::vector<WorkloadPart> built_in_workload_parts();
-
-SHARDSIM_ALIAS(inline std::unique_ptr<WorkloadFactory> built_in_workload(),
-               make_built_in_workload_factory())
 
 }  // namespace shardsim

@@ -13,7 +13,6 @@
 #include "sim/cluster/identified_keys.h"
 #include "sim/cluster/key_shares.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "workloads/arrivals.h"
 #include "workloads/extra_requests.h"
 #include "workloads/flash_crowds.h"
@@ -170,8 +169,5 @@ std::span<const Preset> ycsb_presets();
 
 /// The presets as the options of a config field, after a first option "none".
 std::span<const Option> preset_options();
-
-SHARDSIM_ALIAS(inline std::span<const Preset> presets(), ycsb_presets())
-using Generated SHARDSIM_ALIAS_OF(GeneratedWorkload);
 
 }  // namespace shardsim::workloads

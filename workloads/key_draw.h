@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "workloads/keys_config.h"
 
@@ -43,12 +42,6 @@ class YcsbZipfian {
 
   /// FNV-1a over the eight bytes in little-endian order, then Java's Math.abs.
   static std::uint64_t fnv1a_hash(std::uint64_t value);
-
-  SHARDSIM_ALIAS(double below_item(double item) const, zipfian_rank_cdf(item))
-  SHARDSIM_ALIAS(static std::uint64_t fnv(std::uint64_t value), fnv1a_hash(value))
-  SHARDSIM_ALIAS(std::uint64_t item(std::uint64_t random_bits) const,
-                 draw_zipfian_rank(random_bits))
-  SHARDSIM_ALIAS(std::uint64_t key(std::uint64_t item) const, scramble_rank_to_key(item))
 
  private:
   struct Head {

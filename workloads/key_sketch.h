@@ -6,8 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim::workloads {
 
 /// Counts the distinct keys of a stream and keeps a uniform sample of them: the keys with the
@@ -31,12 +29,6 @@ class KeySketch {
   /// big-endian, padded with zeros.
   static std::uint64_t key_name_as_sortable_integer(std::string_view key_name,
                                                     std::size_t prefix_length);
-
-  SHARDSIM_ALIAS(double distinct() const, distinct_key_count())
-  SHARDSIM_ALIAS(static std::uint64_t position_of(std::string_view text, std::size_t prefix),
-                 key_name_as_sortable_integer(text, prefix))
-  SHARDSIM_ALIAS(std::size_t common_prefix() const, common_prefix_length())
-  SHARDSIM_ALIAS(std::vector<std::uint64_t> sorted_positions() const, sorted_key_space_positions())
 
  private:
   struct Entry {

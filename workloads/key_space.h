@@ -6,7 +6,6 @@
 #include <string>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "workloads/keys_config.h"
 
@@ -98,9 +97,6 @@ class KeySpace {
   std::optional<std::uint64_t> number_of(const Key& key) const;
   /// Equal only for equal key spaces.
   std::string identity() const;
-
-  SHARDSIM_ALIAS(std::uint64_t room() const, max_key_count())
-  SHARDSIM_ALIAS(std::uint64_t number(std::uint64_t i) const, key_number_of_popularity_rank(i))
 
  private:
   std::uint64_t position_in_key_space(std::uint64_t key_number) const;

@@ -7,7 +7,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim::workloads {
@@ -36,10 +35,6 @@ class KeyChanges {
                                              Time when) const;
   /// Returns the key that a flash crowd makes hot.
   std::uint64_t flash_key(std::size_t flash_crowd_index) const;
-
-  SHARDSIM_ALIAS(bool any() const, has_flash_crowd_or_drift())
-  SHARDSIM_ALIAS(std::uint64_t key_at(std::uint64_t drawn_key, RequestId request, Time when) const,
-                 apply_flash_crowds_and_drift(drawn_key, request, when))
 
  private:
   std::uint64_t key_after_drift(std::uint64_t drawn_key, Time when) const;
@@ -92,8 +87,6 @@ struct KeysConfig {
   std::vector<FlashConfig> flash{};
   double drift{0};  ///< fraction of the popularity ranks reassigned per minute
   void describe(Fields& settings);
-
-  static constexpr std::uint64_t kMostKeys SHARDSIM_ALIAS_OF(kMaxKeys);
 };
 
 /// Declares the config fields that are specific to one key distribution.
@@ -101,10 +94,6 @@ void describe_key_distribution_fields(KeysConfig& config, KeyDistribution distri
                                       Fields& settings);
 
 std::span<const Option> key_distributions();
-
-SHARDSIM_ALIAS(inline void describe_distribution(KeysConfig& config, KeyDistribution distribution,
-                                                 Fields& settings),
-               describe_key_distribution_fields(config, distribution, settings))
 
 /// The drift per minute; 0 for the distributions on which it has no effect.
 double effective_popularity_drift(const KeysConfig& config);

@@ -12,7 +12,6 @@
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim::workloads {
@@ -58,10 +57,6 @@ class Mix {
     return operation ? shares_[operation->index()] : 0;
   }
 
-  SHARDSIM_ALIAS(const std::vector<double>& shares() const, operation_shares())
-  SHARDSIM_ALIAS(double share(std::optional<OperationId> operation) const,
-                 share_of_operation(operation))
-
  private:
   std::vector<double> shares_;  ///< request share of each operation; sums to 1
   /// Cumulative thresholds: random bits below end_[i] select an operation <= i.
@@ -91,14 +86,5 @@ struct ScanLength {
 
 /// Declares the scan length settings as the config section `name`.
 void describe_scan_length(ScanLength& scan_length, std::string_view name, Fields& settings);
-
-SHARDSIM_ALIAS(inline std::optional<std::string> objection_to(
-                   const MixConfig& mix, std::span<const Operation> operations),
-               validate_operation_mix(mix, operations))
-SHARDSIM_ALIAS(inline std::vector<std::uint32_t> keys_of(std::span<const Operation> operations,
-                                                         std::uint32_t keys),
-               keys_per_operation(operations, keys))
-inline constexpr auto& find_inserting SHARDSIM_ALIAS_OF(find_insert_operation);
-inline constexpr auto& find_scanning SHARDSIM_ALIAS_OF(find_scan_operation);
 
 }  // namespace shardsim::workloads

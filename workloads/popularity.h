@@ -3,7 +3,6 @@
 #include <functional>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim::workloads {
 
@@ -13,7 +12,5 @@ namespace shardsim::workloads {
 /// groups, and shares within a group differ by at most 1.6% (for an exponent of 1).
 Popularity group_keys_by_rank(
     double key_count, const std::function<double(double from, double to)>& share_of_rank_range);
-
-inline constexpr auto& grouped SHARDSIM_ALIAS_OF(group_keys_by_rank);
 
 }  // namespace shardsim::workloads

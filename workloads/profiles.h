@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "workloads/generated.h"
 
 namespace shardsim::workloads {
@@ -123,14 +122,5 @@ struct MissingValue {
 };
 std::vector<MissingValue> missing_profile_values(const Profile& profile,
                                                  const GeneratedConfig& config);
-
-using MissingFigure SHARDSIM_ALIAS_OF(MissingValue);
-inline constexpr auto& missing_figures SHARDSIM_ALIAS_OF(missing_profile_values);
-SHARDSIM_ALIAS(inline void apply(const Profile& profile, GeneratedConfig& config),
-               apply_profile(profile, config))
-SHARDSIM_ALIAS(inline std::vector<MissingValue> missing_values(const Profile& profile,
-                                                               const GeneratedConfig& config),
-               missing_profile_values(profile, config))
-SHARDSIM_ALIAS(inline std::string_view profile_source(), profile_citation_text())
 
 }  // namespace shardsim::workloads

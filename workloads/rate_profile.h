@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/rate_steps.h"
 #include "sim/records/file_profile.h"
 
@@ -68,16 +67,6 @@ class RateProfile {
       100'000,           1'000'000,          10'000'000,           100'000'000,
       1'000'000'000,     10'000'000'000,     60'000'000'000,       600'000'000'000,
       3'600'000'000'000, 86'400'000'000'000, 8'640'000'000'000'000};
-
-  SHARDSIM_ALIAS(std::int64_t rounded_to_ns() const, timestamp_resolution_ns())
-  SHARDSIM_ALIAS(std::vector<Span> parts() const, time_intervals())
-  SHARDSIM_ALIAS(Span busiest() const, busiest_interval())
-  SHARDSIM_ALIAS(std::int64_t busiest(std::int64_t length_ns) const,
-                 busiest_interval_start_ns(length_ns))
-  SHARDSIM_ALIAS(std::vector<RateStep> steps() const, rate_steps())
-  SHARDSIM_ALIAS(double rows_in(std::int64_t from_ns, std::int64_t length_ns) const,
-                 rows_in_interval(from_ns, length_ns))
-  SHARDSIM_ALIAS(std::vector<Dispersion> dispersions() const, dispersion_index_by_window_width())
 
  private:
   static constexpr std::size_t kMaxWindows = 150'000;

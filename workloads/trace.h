@@ -5,7 +5,6 @@
 #include <string>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "workloads/mix.h"
 #include "workloads/trace_reader.h"
@@ -35,9 +34,6 @@ class TimestampSpreader {
   std::int64_t draw_sub_resolution_offset_ns(RequestId request);
   /// Starts again with the first row.
   void rewind();
-
-  SHARDSIM_ALIAS(std::int64_t rounded(std::int64_t time_ns) const, round_down_to_interval(time_ns))
-  SHARDSIM_ALIAS(std::int64_t next(RequestId request), draw_sub_resolution_offset_ns(request))
 
  private:
   std::uint64_t count_rows_sharing_next_timestamp();
@@ -142,8 +138,5 @@ class TraceReplay final : public Workload {
   std::uint64_t last_hash_{};
   std::span<const std::uint64_t> last_cells_;
 };
-
-using Replay SHARDSIM_ALIAS_OF(TraceReplay);
-using RoundedTimes SHARDSIM_ALIAS_OF(TimestampSpreader);
 
 }  // namespace shardsim::workloads

@@ -62,8 +62,4 @@ struct TraceConfig {
   void describe(Fields& settings);
 };
 
-// Released programs name these in this namespace.
-using shardsim::TimeUnit;
-using shardsim::unit_ns;
-
 }  // namespace shardsim::workloads

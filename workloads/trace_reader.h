@@ -10,7 +10,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/records/file_format.h"
 #include "sim/records/number_column.h"
 #include "sim/records/sorted_records.h"
@@ -84,11 +83,6 @@ class TraceReader {
   std::string describe_layout() const;
   /// See FileReading::log_name().
   const char* log_name() const { return reading_.log_name(); }
-
-  SHARDSIM_ALIAS(bool in_order() const, is_in_time_order())
-  SHARDSIM_ALIAS(std::string layout() const, describe_layout())
-  SHARDSIM_ALIAS(const std::string& problem() const, last_bad_row_error())
-  SHARDSIM_ALIAS(void sort(), sort_rows_by_time())
 
  private:
   struct ColumnIndices {

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "workloads/rate_profile.h"
 #include "workloads/trace_reader.h"
 
@@ -46,15 +45,11 @@ struct TraceSummary {
   std::unordered_map<std::uint64_t, Word> words{};  ///< the tracked keys, by Key::hash
   /// Key popularity over the whole trace; empty if there are more than kMaxTrackedKeys keys.
   Popularity popularity{};
-
-  static constexpr std::size_t kMostWords SHARDSIM_ALIAS_OF(kMaxTrackedKeys);
 };
 
 /// Reads `reader` to its end. Throws UsageError if the trace has no valid row, or if it has bad
 /// rows that the config does not skip; the message describes the first ten.
 TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
                              const WorkloadInput& input);
-
-inline constexpr auto& summarise SHARDSIM_ALIAS_OF(summarize_trace);
 
 }  // namespace shardsim::workloads

@@ -4,7 +4,6 @@
 #include <cstdint>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
 
@@ -48,11 +47,6 @@ class Zipf {
   std::uint64_t size() const { return count_; }
   double exponent() const { return s_; }
 
-  static constexpr double kMostExponent SHARDSIM_ALIAS_OF(kMaxExponent);
-  SHARDSIM_ALIAS(double top(double ranks) const, top_ranks_probability(ranks))
-  SHARDSIM_ALIAS(double share(std::uint64_t popularity_rank) const,
-                 probability_of_rank(popularity_rank))
-
  private:
   bool try_accept_rank(std::uint64_t random_bits, std::uint64_t& rank) const {
     const double u = high_ + uniform_unit_interval(random_bits) * (low_ - high_);
@@ -88,8 +82,5 @@ class Zipf {
   double squeeze_{};
   double total_;
 };
-
-SHARDSIM_ALIAS(inline double harmonic(double from, double to, double s),
-               generalized_harmonic_sum(from, to, s))
 
 }  // namespace shardsim::workloads

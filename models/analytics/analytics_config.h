@@ -11,7 +11,6 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -141,19 +140,6 @@ struct AnalyticsConfig {
   /// Candidate mitigations for heavy clients.
   static std::vector<CandidateChange> candidate_mitigations(const ClusterConfig& cluster);
 
-  static constexpr auto kUsualPartitions SHARDSIM_ALIAS_OF(kDefaultPartitions);
-  static constexpr auto kMostPlaces SHARDSIM_ALIAS_OF(kMaxPartitionsPerQuery);
-  static constexpr auto kMostPanes SHARDSIM_ALIAS_OF(kMaxPanes);
-  static constexpr auto kMostComplete SHARDSIM_ALIAS_OF(kMaxComplete);
-  SHARDSIM_ALIAS(bool chooses() const, routes_to_least_loaded_partition())
-  SHARDSIM_ALIAS(bool finds_heavy() const, detects_heavy_clients())
-  SHARDSIM_ALIAS(double heavy_from() const, heavy_client_share_threshold())
-  SHARDSIM_ALIAS(void suit(const ClusterConfig& cluster), set_cluster(cluster))
-  SHARDSIM_ALIAS(bool by_time() const, is_partitioned_by_time())
-  SHARDSIM_ALIAS(std::uint32_t panes() const, panes_per_window())
-  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(const ClusterConfig& cluster),
-                 candidate_mitigations(cluster))
-
  private:
   void describe_partition_settings(Fields& settings);
   void describe_aggregation_settings(Fields& settings);
@@ -168,7 +154,5 @@ struct AnalyticsConfig {
   /// The last computed default of `partitions`.
   std::uint32_t default_partitions_{kDefaultPartitions};
 };
-
-inline constexpr auto& intervals SHARDSIM_ALIAS_OF(interval_index);
 
 }  // namespace shardsim

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "models/analytics/analytics_config.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -45,13 +44,6 @@ class DistinctUsers {
   /// the exact value. Both are NaN if distinct counting is off.
   double estimated_count() const;
   double true_count() const;
-
-  SHARDSIM_ALIAS(double truly() const, true_count())
-  SHARDSIM_ALIAS(static Bytes size(const AnalyticsConfig& config, std::uint64_t events),
-                 user_set_size(config, events))
-  SHARDSIM_ALIAS(double counted() const, estimated_count())
-  SHARDSIM_ALIAS(void add(std::uint32_t partition, std::uint64_t event),
-                 add_event(partition, event))
 
  private:
   std::vector<HyperLogLog> sketches_;  ///< one sketch per log partition

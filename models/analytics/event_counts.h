@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/open_times.h"
@@ -39,9 +38,5 @@ struct EventCounts {
 
 /// Writes the metrics of the `analytics` system, with their descriptions, to `sink`.
 void describe_analytics_metrics(const EventCounts& counts, MetricSink& sink, Time now = kStart);
-
-SHARDSIM_ALIAS(inline void describe_counts(const EventCounts& counts, MetricSink& sink,
-                                           Time now = kStart),
-               describe_analytics_metrics(counts, sink, now))
 
 }  // namespace shardsim

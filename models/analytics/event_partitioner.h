@@ -10,7 +10,6 @@
 #include "models/store/records/collections.h"
 #include "sim/cluster/key_map.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/metrics/heavy_hitters.h"
 
@@ -41,11 +40,6 @@ class LogPartitions {
   }
   static std::uint32_t record_of(const Key& key) { return static_cast<std::uint32_t>(key.hash); }
 
-  static constexpr auto kMost SHARDSIM_ALIAS_OF(kMaxPartitions);
-  SHARDSIM_ALIAS(std::uint32_t count() const, partition_count())
-  SHARDSIM_ALIAS(Key key(std::uint32_t partition, std::uint32_t record) const,
-                 log_record_key(partition, record))
-
  private:
   static constexpr std::uint32_t kBits = 40;
   std::uint32_t count_;
@@ -67,8 +61,6 @@ class EventSource {
   EventSource(const AnalyticsConfig& config, std::uint64_t seed)
       : config_(config), stream_(seed, Purpose::event) {}
   PageEvent page_event_of(const Request& request) const;
-
-  SHARDSIM_ALIAS(PageEvent event_of(const Request& request) const, page_event_of(request))
 
  private:
   std::uint64_t draw_viewed_page_id(const Request& request) const;
@@ -120,15 +112,6 @@ class EventPartitioner {
   /// The number of heavy clients detected so far.
   std::uint64_t heavy_client_count() const { return heavy_.size(); }
 
-  SHARDSIM_ALIAS(void of_client(const PageEvent& event, Time from, Time to,
-                                std::vector<std::uint32_t>& into),
-                 append_client_partitions(event, from, to, into))
-  SHARDSIM_ALIAS(std::uint32_t send(const PageEvent& event, Time now), assign_partition(event, now))
-  SHARDSIM_ALIAS(std::uint32_t send_again(const PageEvent& event, std::uint32_t from),
-                 assign_retry_partition(event, from))
-  SHARDSIM_ALIAS(const std::vector<std::uint64_t>& sent() const, events_per_partition())
-  SHARDSIM_ALIAS(std::uint64_t heavy_clients() const, heavy_client_count())
-
  private:
   std::int64_t time_bucket_index(Time time) const;
   Key partition_key_of(const PageEvent& event, std::int64_t time_bucket) const;
@@ -151,8 +134,5 @@ class EventPartitioner {
   KeyMap<std::uint32_t> heavy_;  ///< per heavy client: its largest partition count so far
   std::vector<double> shares_;
 };
-
-using EventPlaces SHARDSIM_ALIAS_OF(EventPartitioner);
-inline constexpr auto& spread_of_heavy SHARDSIM_ALIAS_OF(heavy_client_partition_count);
 
 }  // namespace shardsim

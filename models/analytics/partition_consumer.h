@@ -11,7 +11,6 @@
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/recent_quantile.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -85,10 +84,6 @@ struct ConsumerContext {
   Bytes window_aggregate_size(std::uint64_t event_count) const {
     return AnalyticsConfig::kCount + DistinctUsers::user_set_size(config, event_count);
   }
-
-  SHARDSIM_ALIAS(Duration work_of_an_event() const, service_time_per_event())
-  SHARDSIM_ALIAS(Duration wait_for_late() const, allowed_lateness())
-  SHARDSIM_ALIAS(Bytes sum_size(std::uint64_t events) const, window_aggregate_size(events))
 };
 
 /// Consumes one log partition: aggregates its events and writes each closed window's sum to a
@@ -130,12 +125,6 @@ class alignas(64) PartitionConsumer {
                                         std::vector<Time>& first_event_times) const {
     sums_.collect_unpublished_window_panes(ended_before, first_event_times);
   }
-
-  static constexpr auto kMostAtOnce SHARDSIM_ALIAS_OF(kMaxPollRecords);
-  SHARDSIM_ALIAS(void unseen(Time ended, std::vector<Time>& times) const,
-                 collect_unpublished_window_panes(ended, times))
-  SHARDSIM_ALIAS(std::uint64_t first_needed() const, oldest_needed_offset())
-  SHARDSIM_ALIAS(Duration demand() const, cpu_demand())
 
  private:
   /// A sum that has not been written to its dashboard yet.

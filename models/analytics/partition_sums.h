@@ -10,7 +10,6 @@
 #include "models/store/records/collections.h"
 #include "sim/cluster/key_map.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/memory.h"
 
@@ -170,21 +169,6 @@ class PartitionSums {
   }
   /// Marks a sum as acknowledged by the dashboard and releases its state.
   void mark_window_sum_written(std::uint64_t window_sum_number);
-
-  SHARDSIM_ALIAS(std::uint64_t lose(), discard_sums_and_rewind_log())
-  SHARDSIM_ALIAS(std::uint64_t begun() const, next_window_sum_number())
-  SHARDSIM_ALIAS(void unseen(Time ended, std::vector<Time>& times) const,
-                 collect_unpublished_window_panes(ended, times))
-  SHARDSIM_ALIAS(std::uint64_t needed() const, oldest_needed_offset())
-  SHARDSIM_ALIAS(std::uint64_t unread() const, unread_event_count())
-  SHARDSIM_ALIAS(bool recovering() const, is_replaying())
-  SHARDSIM_ALIAS(const LoggedEvent& next() const, next_unread_event())
-  SHARDSIM_ALIAS(void read_next(Duration wait), aggregate_next_event(wait))
-  SHARDSIM_ALIAS(std::uint64_t held_sums() const, in_memory_sum_count())
-  SHARDSIM_ALIAS(std::uint64_t held_events() const, in_memory_event_count())
-  SHARDSIM_ALIAS(void advance(Time watermark), advance_watermark(watermark))
-  SHARDSIM_ALIAS(void written(std::uint64_t number), mark_window_sum_written(number))
-  SHARDSIM_ALIAS(WindowSum& sum(std::uint64_t window_sum_number), window_sum(window_sum_number))
 
  private:
   Key partial_sum_key(std::uint64_t window_sum_id) const {

@@ -14,7 +14,6 @@
 #include "models/store/records/record_history.h"
 #include "models/store/shards/shards.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -30,8 +29,6 @@ class UserKeys final : public Keys {
     const std::uint64_t hash = hash_integer(identity_ + user);
     return {.hash = hash, .position = hash_integer(hash)};
   }
-
-  SHARDSIM_ALIAS(Key of(std::uint64_t user) const, key_of_user(user))
 
  private:
   std::uint64_t users_;
@@ -84,14 +81,6 @@ class TweetLayout final : public Keys {
     if (config_.partition_by == TweetsBy::user) return users_.count();
     return config_.partition_by == TweetsBy::tweet ? count() : 0;
   }
-
-  SHARDSIM_ALIAS(std::uint64_t common(std::uint64_t author, std::uint64_t tweet, Time posted) const,
-                 partition_key(author, tweet, posted))
-  SHARDSIM_ALIAS(Key in_place(std::uint64_t id) const, routing_key_for_partition_key(id))
-  SHARDSIM_ALIAS(std::uint64_t recent(std::uint64_t author, std::uint64_t i) const,
-                 recent_tweet_id(author, i))
-  SHARDSIM_ALIAS(Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const,
-                 tweet_key(author, tweet, posted))
 
  private:
   /// With partitioning by time, the initial tweets span this many time buckets.
@@ -151,14 +140,6 @@ class Audience {
   /// Prefetches the placement lookups for the last two follower groups in `parts`.
   void prefetch_placement_of_last_follower_groups(std::span<const AudiencePart> parts) const;
 
-  SHARDSIM_ALIAS(void take_back(std::vector<AudiencePart> parts),
-                 return_buffer_to_pool(std::move(parts)))
-  SHARDSIM_ALIAS(void fetch_last_of(std::span<const AudiencePart> parts) const,
-                 prefetch_placement_of_last_follower_groups(parts))
-  SHARDSIM_ALIAS(std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers,
-                                              std::uint64_t post),
-                 followers_by_partition(user, followers, post))
-
  private:
   /// Up to this mean number of followers per partition, followers are located exactly. Above it, a
   /// partition has no follower with probability at most e^-16, about 10^-7.
@@ -209,12 +190,6 @@ class FanOutRule {
   /// The number of active users. Users numbered below it have a materialized home timeline.
   std::uint64_t active_user_count() const { return active_; }
 
-  SHARDSIM_ALIAS(std::uint64_t readers_of(std::uint64_t author) const,
-                 user_number_limit_for_push_delivery(author))
-  SHARDSIM_ALIAS(std::uint64_t first_written_to(std::uint64_t reader) const,
-                 first_author_pushing_to_reader(reader))
-  SHARDSIM_ALIAS(std::uint64_t active() const, active_user_count())
-
  private:
   /// A range of consecutively numbered users who have the same request rate.
   struct Group {
@@ -247,7 +222,5 @@ inline double mean_graph_entries(const SocialGraph& graph) {
 inline Bytes size_of_mean_entries(double entries) {
   return Bytes{std::llround(entries * FeedConfig::kEntry)};
 }
-
-using TweetPlaces SHARDSIM_ALIAS_OF(TweetLayout);
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -81,10 +80,6 @@ struct FeedConfig {
   void check(Objections& problems) const;
   /// Candidate mitigations for celebrities and heavy readers.
   static std::vector<CandidateChange> candidate_mitigations();
-
-  static constexpr auto kKept SHARDSIM_ALIAS_OF(kTimelineLength);
-  SHARDSIM_ALIAS(static Bytes entries(std::uint64_t n), timeline_entries_size(n))
-  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(), candidate_mitigations())
 };
 
 }  // namespace shardsim

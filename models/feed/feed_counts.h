@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/cluster/counters.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/open_times.h"
@@ -46,16 +45,6 @@ class FeedCounts {
   /// Records that one message has delivered a post to `timelines` timelines.
   void record_delivery(Delivery& delivery, std::uint64_t timelines, Time now);
   void describe_metrics(MetricSink& sink, Time now = kStart) const;
-
-  SHARDSIM_ALIAS(void add_to(RunCounters& all), register_counters(all))
-  SHARDSIM_ALIAS(void posted(std::uint64_t followers), record_post(followers))
-  SHARDSIM_ALIAS(void watch(std::uint64_t followers, std::uint64_t follows),
-                 record_watched_user_degrees(followers, follows))
-  SHARDSIM_ALIAS(void begin(const Delivery& d), record_fan_out_start(d))
-  SHARDSIM_ALIAS(void reach(Delivery& d, std::uint64_t timelines, Time now),
-                 record_delivery(d, timelines, now))
-  SHARDSIM_ALIAS(void describe(MetricSink& sink, Time now = kStart) const,
-                 describe_metrics(sink, now))
 
  private:
   /// Smaller deliveries take too few messages for their progress to tell their end.

@@ -11,7 +11,6 @@
 #include "models/feed/social_graph.h"
 #include "models/store/records/collections.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -42,10 +41,6 @@ class FeedStream final : public DerivedWorkload {
     return request.system_payload().position;
   }
   static std::uint64_t tweet_id_of(const Request& request) { return request.system_payload().hash; }
-
-  SHARDSIM_ALIAS(std::optional<std::uint64_t> watched() const, watched_user())
-  SHARDSIM_ALIAS(static std::uint64_t user(const Request& request), user_number_of(request))
-  SHARDSIM_ALIAS(static std::uint64_t tweet(const Request& request), tweet_id_of(request))
 
  protected:
   void shape(Request& request) override {

@@ -7,7 +7,6 @@
 
 #include "models/feed/feed_config.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -57,9 +56,5 @@ std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path,
                                                   const std::string& display_name,
                                                   NameHash hash_of_name,
                                                   EdgeOrder order = EdgeOrder::follower_first);
-
-SHARDSIM_ALIAS(inline std::unique_ptr<SocialGraph> make_power_law(const FollowersConfig& config,
-                                                                  std::uint64_t users),
-               make_power_law_follower_graph(config, users))
 
 }  // namespace shardsim

@@ -9,7 +9,6 @@
 
 #include "models/lab/lab_keys.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -78,10 +77,5 @@ struct TallyOptions {
 std::vector<StrategyTally> tally_keys(const LabKeys& keys,
                                       std::span<const EpochsOfStrategy> strategies,
                                       const MembershipFlags& present, const TallyOptions& options);
-
-using Present SHARDSIM_ALIAS_OF(MembershipFlags);
-using MovedCopies SHARDSIM_ALIAS_OF(MovedReplicas);
-SHARDSIM_ALIAS(inline std::uint64_t place_of(const Key& key, const Placement& p),
-               key_space_position(key, p))
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -65,12 +64,5 @@ std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
                                                     const std::string& display_name,
                                                     const std::string& column = "",
                                                     const std::string& weight_column = "");
-
-SHARDSIM_ALIAS(inline auto keys_of_file(const std::string& path, const std::string& name,
-                                        const std::string& column = ""),
-               read_key_file(path, name, column))
-SHARDSIM_ALIAS(inline auto kept_keys_of_file(const std::string& path, const std::string& name,
-                                             const std::string& column = ""),
-               read_key_file_cached(path, name, column))
 
 }  // namespace shardsim

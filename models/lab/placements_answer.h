@@ -10,7 +10,6 @@
 #include "models/lab/key_sample.h"
 #include "models/lab/key_tally.h"
 #include "models/placement/movement.h"
-#include "sim/engine/alias.h"
 #include "sim/metrics/load.h"
 #include "sim/metrics/metric_sink.h"
 
@@ -116,14 +115,5 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink);
 
 /// Returns part / whole, or 0 if `whole` is 0.
 double ratio_of(std::uint64_t part, std::uint64_t whole);
-
-SHARDSIM_ALIAS(inline Evenness evenness(std::span<const double> shares,
-                                        std::span<const double> weights),
-               compute_imbalance_stats(shares, weights))
-inline constexpr auto describe_answer SHARDSIM_ALIAS_OF(emit_placement_metrics);
-using OfStrategy SHARDSIM_ALIAS_OF(StrategyAnswer);
-using Spreading SHARDSIM_ALIAS_OF(ShareDistribution);
-SHARDSIM_ALIAS(inline void describe_placements(const PlacementsAnswer& answer, MetricSink& sink),
-               emit_placement_metrics(answer, sink))
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 
 #include "sim/cluster/placement.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim::study {
 
@@ -59,8 +58,6 @@ struct PlacementsParameters {
     return remove_nodes.empty() ? remove : remove_nodes.size();
   }
   void describe(Fields& settings);
-
-  SHARDSIM_ALIAS(std::size_t leaving() const, leaving_node_count())
 };
 
 Membership members_at_start(const PlacementsParameters& params);
@@ -70,12 +67,5 @@ Membership members_after_join(const PlacementsParameters& params);
 Membership members_after_leave(const PlacementsParameters& params, std::uint64_t seed);
 /// The members with the new weights of `reweight`.
 Membership members_after_reweight(const PlacementsParameters& params);
-
-SHARDSIM_ALIAS(inline Membership reweighted(const PlacementsParameters& params),
-               members_after_reweight(params))
-SHARDSIM_ALIAS(inline Membership shrunk(const PlacementsParameters& params, std::uint64_t seed),
-               members_after_leave(params, seed))
-SHARDSIM_ALIAS(inline Membership grown(const PlacementsParameters& params),
-               members_after_join(params))
 
 }  // namespace shardsim::study

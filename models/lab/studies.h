@@ -17,27 +17,6 @@ namespace shardsim::study {
 
 namespace shardsim {
 
-// Adapters for studies that define the released function names.
-// They precede StudyOf, which must see them for parameters outside this namespace.
-template <class Parameters>
-auto parameter_errors(const Parameters& params) -> decltype(objections_of(params)) {
-  return objections_of(params);
-}
-template <class Parameters>
-auto compute_study_result(const Parameters& params, const StudyInput& input)
-    -> decltype(answer_to(params, input)) {
-  return answer_to(params, input);
-}
-template <class Answer>
-auto emit_study_metrics(const Answer& answer, MetricSink& metrics)
-    -> decltype(metrics_of(answer, metrics)) {
-  return metrics_of(answer, metrics);
-}
-
-}  // namespace shardsim
-
-namespace shardsim {
-
 /// Lab studies are small Monte Carlo or analytic experiments that need no simulated cluster:
 /// balance and data movement of placement strategies, balls into bins, salting, front caches, range
 /// splits, copysets and quorum staleness. A study reads its settings from a scenario's `lab`

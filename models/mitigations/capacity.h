@@ -8,7 +8,6 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -55,9 +54,6 @@ class DominantKeyDetector {
   }
   /// Whether one item got the majority of the last second's requests.
   bool has_dominant_key() const { return found_; }
-
-  SHARDSIM_ALIAS(bool found() const, has_dominant_key())
-  SHARDSIM_ALIAS(void end_second(), end_one_second_window())
 
  private:
   std::uint64_t candidate_{};
@@ -146,11 +142,6 @@ class Capacity {
   void begin_measurement();
   CapacityCounters counters() const;
 
-  SHARDSIM_ALIAS(void take(const Key& key, const CapacityUnits& cost), consume_units(key, cost))
-  SHARDSIM_ALIAS(const std::vector<Budget>& budgets() const, partition_budgets())
-  SHARDSIM_ALIAS(bool admit(const Key& key, const CapacityUnits& cost, Time now),
-                 try_consume_capacity_units(key, cost, now))
-
  private:
   static double size_in_capacity_units(Bytes size, std::int64_t bytes_per_unit) {
     return static_cast<double>(
@@ -171,7 +162,5 @@ class Capacity {
   CapacityCounters counters_{};
   CapacityUnits squared_costs_{};  ///< sum over the measured requests; gives the sampling noise
 };
-
-using SingleItem SHARDSIM_ALIAS_OF(DominantKeyDetector);
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 #include "sim/cluster/key_map.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/metrics/heavy_hitters.h"
 
 namespace shardsim {
@@ -70,11 +69,6 @@ class HotKeys {
   std::uint64_t hot_key_detection_count() const { return found_; }
   /// The keys that are hot in the current window.
   const std::vector<Key>& current_hot_keys() const { return keys_; }
-
-  SHARDSIM_ALIAS(std::uint64_t found() const, hot_key_detection_count())
-  SHARDSIM_ALIAS(bool count(const Key& key, Time now), record_and_check_hot(key, now))
-  static constexpr std::uint64_t kFewest SHARDSIM_ALIAS_OF(kMinRequests);
-  SHARDSIM_ALIAS(const std::vector<Key>& keys() const, current_hot_keys())
 
  private:
   void rotate_window(Time now);

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "sim/cluster/key_map.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
 
@@ -92,9 +91,6 @@ class LruCache {
     nodes_.clear();
     first_ = last_ = kNone;
   }
-
-  SHARDSIM_ALIAS(const Entry* use(const Key& key), find_and_touch(key))
-  SHARDSIM_ALIAS(static double memory(std::size_t entries), memory_bytes_for(entries))
 
  private:
   static constexpr std::uint32_t kNone = UINT32_MAX;

@@ -18,7 +18,6 @@
 #include "sim/cluster/run_history.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 
@@ -46,10 +45,6 @@ class RouterStep {
   /// Prefetches what this stage and the later ones will look up for a read of `page` at `cache`.
   virtual void prefetch_page([[maybe_unused]] const Key& page,
                              [[maybe_unused]] std::uint32_t cache) {}
-
-  // Released hooks that are no longer called.
-  virtual bool reads_names() const { return false; }
-  virtual Acknowledged acknowledged(const Key& /*key*/) const { return {}; }
 };
 
 /// Corrections that turn the store's counters into what clients observed. Clients see more replies
@@ -151,8 +146,6 @@ class Mitigation : public RouterStep {
     next_.serve(attempt, std::move(client));
   }
   NodeId asked() const override { return next_.asked(); }
-  /// A released hook that is no longer called.
-  virtual void spread(std::vector<Key>& /*keys*/, const Attempt& /*attempt*/, bool /*is_read*/) {}
   /// Whether the mitigation acts only on hot keys, and has detected none.
   virtual bool lacks_hot_keys() const { return false; }
   /// Where writes invalidate its entries, which LastWrites::invalidated must track.
@@ -169,8 +162,6 @@ class Mitigation : public RouterStep {
   const ClientView& client_view_corrections() const { return seen_; }
   /// Covers the reads that the mitigation has answered instead of the store.
   const WriteVisibility& visibility() const { return visibility_; }
-
-  SHARDSIM_ALIAS(const ClientView& seen() const, client_view_corrections())
 
  protected:
   /// The request's access type. Multi-key requests count as scans.
@@ -236,14 +227,6 @@ class Mitigation : public RouterStep {
   WriteVisibility visibility_{};
   std::span<const Operation> operations_;
   PageRead* page_;  ///< see MitigationInput::page
-
-  SHARDSIM_ALIAS(void saw_writes(std::int64_t n, const Request& request),
-                 adjust_client_write_count(n, request))
-  SHARDSIM_ALIAS(void saw_reads(std::int64_t n, const Request& request),
-                 adjust_client_read_count(n, request))
-  SHARDSIM_ALIAS(void count_if_stale(std::uint64_t version, const Acknowledged& newest),
-                 count_read_if_stale(version, newest))
-  SHARDSIM_ALIAS(Access access(const Request& request) const, access_type_of(request))
 };
 
 /// A static estimate, from the settings alone, of how a mitigation spreads one key's requests.

@@ -17,7 +17,6 @@
 #include "models/mitigations/cluster_load.h"
 #include "models/mitigations/mitigation.h"
 #include "sim/cluster/counters.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -80,16 +79,6 @@ class MitigationsConfig {
   /// A note for each salting or key_copies that precedes a cache or coalescing of its table.
   std::vector<Problem> order_notes() const;
 
-  SHARDSIM_ALIAS(Treatment spreading(double share) const,
-                 estimate_spreading_over_salted_keys(share))
-  SHARDSIM_ALIAS(bool acts_on_tables() const, !tables_.empty())
-  SHARDSIM_ALIAS(bool any() const, has_any_mitigation())
-  SHARDSIM_ALIAS(std::optional<Duration> effects_last() const, max_effect_duration())
-  SHARDSIM_ALIAS(double memory(std::uint32_t zone_count, double key_count) const,
-                 estimated_memory_bytes(zone_count, key_count))
-  SHARDSIM_ALIAS(Treatment treatment(double key_request_share) const,
-                 estimate_hot_key_spreading(key_request_share))
-
  private:
   friend class Mitigations;
   const CacheTierConfig& cache_tier() const;
@@ -134,7 +123,7 @@ class MitigationsConfig {
 
 /// The hot-key mitigations and the provisioned capacity of one simulation run. Each table has its
 /// own instance of a mitigation.
-class Mitigations : public CountedByCluster {
+class Mitigations {
  public:
   /// `end` is the last stage of each table's chain of router steps: the system itself.
   Mitigations(const MitigationsConfig& config, Cluster& cluster, RouterStep& end,
@@ -167,9 +156,6 @@ class Mitigations : public CountedByCluster {
   void report(SystemReport& report, const std::vector<bool>& is_accessed) const;
   /// Applies the ClientView corrections to the store's counters.
   static void apply_client_view_corrections(SystemReport& report, const ClientView& corrections);
-
-  SHARDSIM_ALIAS(static void correct(SystemReport& report, const ClientView& seen),
-                 apply_client_view_corrections(report, seen))
 
  private:
   /// One entry of /store/mitigations on one table.

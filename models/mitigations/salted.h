@@ -8,7 +8,6 @@
 #include "models/mitigations/hot_keys.h"
 #include "models/mitigations/mitigation.h"
 #include "models/mitigations/proportional_salts.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -27,8 +26,6 @@ struct SaltedSettings {
   /// The number of salted variants of a key with this share of the traffic; 1 if it is not salted.
   /// A proportional count is that of a key whose load is all divided.
   double salted_key_count(double key_request_share) const;
-
-  SHARDSIM_ALIAS(double names(double share) const, salted_key_count(share))
 };
 
 /// The salts that an access uses: `count` consecutive ones from `first`.
@@ -92,10 +89,6 @@ class Salted : public Mitigation {
   bool lacks_hot_keys() const override {
     return settings_.keys == SaltedKeys::hot && hot_ && hot_->hot_key_detection_count() == 0;
   }
-
-  SHARDSIM_ALIAS(static Key name(const Key& key, std::uint32_t i, std::uint32_t salts),
-                 salted_key(key, i, salts))
-  static constexpr std::uint32_t kMostSalts SHARDSIM_ALIAS_OF(kMaxSalts);
 
  protected:
   /// Counts the request, and returns whether its key is treated as hot.

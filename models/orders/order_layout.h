@@ -8,7 +8,6 @@
 #include "models/store/records/collections.h"
 #include "models/store/records/record_history.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -37,11 +36,6 @@ struct Order {
     const std::uint64_t id = hash_integer(customer.hash ^ hash_integer(order_index));
     return {.customer = customer, .id = id, .time = kOpening - 1 - hash_integer(id) % kPast};
   }
-
-  SHARDSIM_ALIAS(static Order of(const Request& request), from_request(request))
-  SHARDSIM_ALIAS(static std::uint64_t time_of(Time t), timestamp_at(t))
-  SHARDSIM_ALIAS(static Order past(const Key& customer, std::uint64_t i),
-                 historical_order(customer, i))
 };
 
 /// Maps orders to the keys of a table partitioned by customer, order id or time. Each order has one
@@ -72,8 +66,6 @@ class OrderLayout {
         partition_key_space().first_partition_key_of_salt(salt, config_->time_shards) + since,
         order.id);
   }
-
-  SHARDSIM_ALIAS(OrdersBy by() const, partitioned_by())
 
  private:
   Collections partition_key_space() const { return Collections{config_->partition_key_bits()}; }

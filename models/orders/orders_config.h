@@ -9,7 +9,6 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -89,17 +88,6 @@ struct OrdersConfig {
   static std::vector<CandidateChange> candidate_mitigations(const ClusterConfig& cluster);
   /// Error messages for settings that are incompatible with this cluster.
   std::vector<std::string> cluster_compatibility_errors(const ClusterConfig& cluster) const;
-
-  static constexpr auto kMostParts SHARDSIM_ALIAS_OF(kMaxSalts);
-  SHARDSIM_ALIAS(std::uint32_t tables_in_step() const, synchronous_table_count())
-  SHARDSIM_ALIAS(std::uint32_t place_bits() const, partition_key_bits())
-  SHARDSIM_ALIAS(OrderIndex index(OrdersBy by) const, index_kind(by))
-  SHARDSIM_ALIAS(std::uint32_t tables() const, table_count())
-  SHARDSIM_ALIAS(std::uint16_t records() const, records_per_order())
-  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(const ClusterConfig& cluster),
-                 candidate_mitigations(cluster))
-  SHARDSIM_ALIAS(std::vector<std::string> objections(const ClusterConfig& cluster) const,
-                 cluster_compatibility_errors(cluster))
 
  private:
   void report_unused_settings(Objections& problems) const;

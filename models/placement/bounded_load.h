@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -15,7 +14,5 @@ namespace shardsim {
 /// SODA 2018.
 std::vector<std::uint64_t> bounded_load_partition_caps(double epsilon, std::uint32_t partitions,
                                                        const std::vector<Member>& members);
-
-inline constexpr auto& bounded_caps SHARDSIM_ALIAS_OF(bounded_load_partition_caps);
 
 }  // namespace shardsim

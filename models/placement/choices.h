@@ -5,7 +5,6 @@
 #include <span>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/random.h"
 
@@ -59,9 +58,5 @@ struct HeadChoices {
 /// distributed stream processing", ICDE 2016, section 4 (D-Choices).
 HeadChoices compute_hot_key_choices(const std::vector<double>& hot_key_shares,
                                     std::uint32_t workers, double epsilon);
-
-SHARDSIM_ALIAS(inline HeadChoices head_choices(const std::vector<double>& head,
-                                               std::uint32_t workers, double epsilon),
-               compute_hot_key_choices(head, workers, epsilon))
 
 }  // namespace shardsim

@@ -4,7 +4,6 @@
 #include <memory>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -36,7 +35,5 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
 
 /// The minimum scatter width, that of a single permutation: 2(r - 1).
 constexpr std::uint32_t min_scatter_width(std::uint32_t replicas) { return 2 * (replicas - 1); }
-
-inline constexpr auto& least_scatter_width SHARDSIM_ALIAS_OF(min_scatter_width);
 
 }  // namespace shardsim

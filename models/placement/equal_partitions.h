@@ -6,7 +6,6 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 
@@ -93,17 +92,8 @@ class EqualPartitions : public ReplicaTablePlacement {
     return static_cast<std::uint64_t>((((Wide{partition} + 1) << 64) - 1) / partitions);
   }
 
-  SHARDSIM_ALIAS(static PlacementSize size_with(std::size_t partitions,
-                                                const PlacementInput& input),
-                 estimate_size(partitions, input))
-
  protected:
   explicit EqualPartitions(std::size_t partitions) : ReplicaTablePlacement(partitions) {}
-
-  template <class ChoiceOf>
-  SHARDSIM_ALIAS(void place(const std::vector<Member>& members, const SpreadRule& rule,
-                            const ChoiceOf& choose_replicas),
-                 assign_partition_replicas(members, rule, choose_replicas))
 
  private:
   PartitionId partition_of(const Key& key) const {

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -65,9 +64,6 @@ class IntervalTable {
     return Bytes{
         static_cast<std::int64_t>((words_.capacity() + first_.capacity()) * sizeof(std::uint32_t))};
   }
-
-  SHARDSIM_ALIAS(std::uint64_t last(std::size_t row) const, interval_end(row))
-  SHARDSIM_ALIAS(std::size_t rows() const, interval_count())
 
  private:
   static constexpr std::uint32_t kLongestScan = 16;

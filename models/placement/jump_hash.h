@@ -4,8 +4,6 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// The bucket that jump hash found, and the number of loop iterations (`turns`).
@@ -58,8 +56,5 @@ std::array<std::uint32_t, N> jump_hashes(std::array<std::uint64_t, N> keys, std:
   }
   return found;
 }
-
-using JumpEnd SHARDSIM_ALIAS_OF(JumpHashResult);
-inline constexpr auto& jump_to_end SHARDSIM_ALIAS_OF(jump_hash_with_steps);
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 
 #include "sim/cluster/placement.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/random.h"
 
@@ -131,10 +130,5 @@ Movement movement(const Placement& before, const Placement& after, std::span<con
 /// and the others share the rest by weight. If one node joins n nodes of the same weight, this is
 /// 1/(n+1).
 double min_moved_fraction(const Membership& before, const Membership& after, std::size_t replicas);
-
-inline constexpr auto& least_fraction SHARDSIM_ALIAS_OF(min_moved_fraction);
-inline constexpr auto& each_part SHARDSIM_ALIAS_OF(for_each_moved_key_range);
-using SlotMove SHARDSIM_ALIAS_OF(ReplicaMove);
-SHARDSIM_ALIAS(inline std::uint64_t move_order(const Key& key), migration_order_of_key(key))
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 
 #include "models/placement/ring_placement.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -68,10 +67,6 @@ class MultiProbeRing {
                                                sizeof(std::uint32_t))};
   }
 
-  SHARDSIM_ALIAS(std::vector<double> shares(std::size_t members) const,
-                 key_shares_by_member(members))
-  SHARDSIM_ALIAS(std::size_t points() const, ring_point_count())
-
  private:
   /// The first hash ring point at or after `ring_position`, wrapping around.
   std::uint32_t first_ring_point_at_or_after(std::uint64_t ring_position) const {
@@ -90,7 +85,5 @@ class MultiProbeRing {
   std::vector<std::uint32_t> first_;
   int shift_;
 };
-
-inline constexpr auto kMostProbes SHARDSIM_ALIAS_OF(kMaxProbes);
 
 }  // namespace shardsim

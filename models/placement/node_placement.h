@@ -6,7 +6,6 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -45,10 +44,6 @@ class NodePlacement : public Placement {
   Bytes node_table_memory() const {
     return Bytes{static_cast<std::int64_t>(nodes_.capacity() * sizeof(NodeId))};
   }
-
-  SHARDSIM_ALIAS(Bytes memory_of_nodes() const, node_table_memory())
-  SHARDSIM_ALIAS(Located located(const SpreadRule::Choice& choice) const, key_location_for(choice))
-  SHARDSIM_ALIAS(Located located(std::uint32_t owner_member) const, key_location_for(owner_member))
 
  private:
   SpreadRule rule_;

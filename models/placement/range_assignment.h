@@ -8,7 +8,6 @@
 #include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -73,7 +72,5 @@ class PreviousReplicas {
 SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
                                          const SpreadRule& rule,
                                          const RendezvousHash& rendezvous_hash, std::uint64_t seed);
-
-inline constexpr auto& copies_of_range SHARDSIM_ALIAS_OF(choose_range_replicas);
 
 }  // namespace shardsim

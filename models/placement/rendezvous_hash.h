@@ -6,7 +6,6 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -35,12 +34,6 @@ class RendezvousHash {
 
   Bytes memory() const;
 
-  SHARDSIM_ALIAS(void complete(std::uint64_t key, SpreadRule::Choice& choice) const,
-                 choose_remaining_replicas(key, choice))
-  SHARDSIM_ALIAS(std::uint32_t preferred(std::uint64_t key, std::span<const char> eligible) const,
-                 top_ranked_eligible_member(key, eligible))
-  SHARDSIM_ALIAS(std::uint32_t first(std::uint64_t key) const, top_ranked_member(key))
-
  private:
   bool equal_weights_;
   std::vector<std::uint64_t> salts_;
@@ -50,7 +43,5 @@ class RendezvousHash {
 /// The natural logarithm of a normal positive number. It uses only operations that IEEE 754 rounds
 /// exactly, so it is bit-identical on every machine. The relative error is below 1e-14.
 double portable_log(double x);
-
-using Election SHARDSIM_ALIAS_OF(RendezvousHash);
 
 }  // namespace shardsim

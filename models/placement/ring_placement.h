@@ -9,7 +9,6 @@
 #include "models/placement/interval_table.h"
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -68,7 +67,5 @@ class RingPlacement : public Placement {
   IntervalTable arcs_;
   std::size_t tokens_;
 };
-
-inline constexpr auto& objection_to_tokens SHARDSIM_ALIAS_OF(validate_virtual_nodes);
 
 }  // namespace shardsim

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/random.h"
@@ -127,12 +126,6 @@ class SpreadRule {
     return choice;
   }
 
-  SHARDSIM_ALIAS(std::size_t copies() const, replicas_per_key())
-  SHARDSIM_ALIAS(std::size_t domains() const, failure_domain_count())
-  template <class MemberAt>
-  SHARDSIM_ALIAS(Choice choose(std::size_t preference_count, const MemberAt& member_at) const,
-                 choose_replicas_by_preference(preference_count, member_at))
-
  private:
   /// The zones of the regions, or the racks of the zones.
   struct Subdomains {
@@ -192,17 +185,5 @@ void draw_remaining_replicas(std::uint32_t members, SpreadRule::Choice& choice,
     choice.offer((choice[0] + i) % members);
   }
 }
-
-SHARDSIM_ALIAS(inline bool equal_weights(const std::vector<Member>& members),
-               has_equal_weights(members))
-template <class Parameters, class Type>
-using CheckedFactoryOf SHARDSIM_ALIAS_OF(PlacementFactoryOf<Parameters, Type>);
-inline constexpr auto& objection_to_weights SHARDSIM_ALIAS_OF(validate_equal_weights);
-SHARDSIM_ALIAS(inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step),
-               hash_for_step(hash, step))
-template <class Offer>
-SHARDSIM_ALIAS(void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice,
-                                      const Offer& offer),
-               draw_remaining_replicas(members, choice, offer))
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "models/rebalancing/planners.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -63,23 +62,6 @@ class Balance {
                                         bool skip_recently_moved) const;
 
   const PlannerInput& input() const { return *input_; }
-
-  SHARDSIM_ALIAS(std::string refusals(std::uint32_t from_node, std::uint32_t to_node,
-                                      bool skip_recently_moved) const,
-                 describe_rejected_targets(from_node, to_node, skip_recently_moved))
-  SHARDSIM_ALIAS(Fit fit(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node)
-                     const,
-                 check_move_constraints(partition, from_node, to_node))
-  SHARDSIM_ALIAS(double level(std::uint32_t node) const, relative_load(node))
-  SHARDSIM_ALIAS(double mean() const, mean_relative_load())
-  SHARDSIM_ALIAS(const std::set<NodeLevel>& order() const, nodes_by_relative_load())
-  using Place SHARDSIM_ALIAS_OF(NodeLevel);
-  SHARDSIM_ALIAS(auto best(std::uint32_t from_node, std::uint32_t to_node, bool skip_recently_moved)
-                     const,
-                 best_partition_to_move(from_node, to_node, skip_recently_moved))
-  SHARDSIM_ALIAS(PlannedMove move(std::uint32_t partition, std::uint32_t from_node,
-                                  std::uint32_t to_node),
-                 move_replica(partition, from_node, to_node))
 
  private:
   std::uint32_t domain_of(std::uint32_t node) const;

@@ -3,7 +3,6 @@
 #include <vector>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -32,12 +31,6 @@ class MoveHistory {
   /// variation. It is 0 if each node only took or only gave load, or if nothing moved, and 1 if
   /// every node's load is back at its initial value.
   double undone_load_transfer_fraction() const;
-
-  SHARDSIM_ALIAS(double thrash() const, undone_load_transfer_fraction())
-  SHARDSIM_ALIAS(void shift(NodeId from, NodeId to, double amount),
-                 record_load_transfer(from, to, amount))
-  SHARDSIM_ALIAS(Verdict record(PartitionId partition, NodeId from, NodeId to, Time now),
-                 record_and_classify_move(partition, from, to, now))
 
  private:
   struct Past {

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -56,7 +55,5 @@ struct ResizeResult {
 ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
                                std::span<const std::uint64_t> requested_positions,
                                std::span<const std::uint64_t> stored_positions);
-
-using Resized SHARDSIM_ALIAS_OF(ResizeResult);
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 
 #include "sim/cluster/listed_topology.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -71,8 +70,6 @@ struct ShardList {
   std::vector<std::uint32_t> dedicated_replica_set_of_each_node() const;
   /// A one-line, human-readable summary of the list.
   std::string summary() const;
-
-  SHARDSIM_ALIAS(std::vector<std::uint64_t> last_hashes() const, hash_upper_bounds())
 };
 
 /// Parses the output of Elasticsearch's `_cat/shards?v`, CockroachDB's `SHOW RANGES WITH DETAILS`,
@@ -84,12 +81,5 @@ ShardList read_shard_list(const std::string& path, const std::string& display_na
 
 /// Builds one partition per listed shard, with its first kMaxReplicas listed replicas.
 std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list);
-
-SHARDSIM_ALIAS(inline std::vector<Placement::Piece> partitions_from_shard_list(
-                   const ShardList& list, const Membership&, std::size_t),
-               partitions_from_shard_list(list))
-SHARDSIM_ALIAS(inline std::vector<Placement::Piece> pieces_of(const ShardList& list,
-                                                              const Membership&, std::size_t),
-               partitions_from_shard_list(list))
 
 }  // namespace shardsim

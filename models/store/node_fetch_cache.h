@@ -12,7 +12,6 @@
 #include "sim/cluster/key_map.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -56,33 +55,6 @@ class NodeFetchCache {
   /// Logs an acknowledged change of the objects of `topic`.
   void log_change(std::uint64_t topic, Time now);
 
-  // For released programs, which have their own policy.
-
-  /// The version with which the node has cached an object; null if it has not, or the TTL is over.
-  const std::uint64_t* find(NodeId node, std::uint64_t hash, Time now) {
-    if (!is_enabled()) return nullptr;
-    const LruCache::Entry* entry = cache_of(node).find_unexpired({.hash = hash}, now);
-    return entry == nullptr ? nullptr : &entry->version;
-  }
-  /// Caches an object fetched at `fetched_at`, unless it is cached already.
-  void insert_if_absent(NodeId node, std::uint64_t key_hash, Time fetched_at,
-                        std::uint64_t newest_version) {
-    if (is_enabled() && find(node, key_hash, fetched_at) == nullptr) {
-      insert_or_refresh(node, key_hash, fetched_at, newest_version);
-    }
-  }
-  /// Overwrites an entry and restarts its TTL.
-  void insert_or_refresh(NodeId node, std::uint64_t key_hash, Time fetched_at,
-                         std::uint64_t newest_version) {
-    if (is_enabled()) cache_of(node).put({.hash = key_hash}, {newest_version, fetched_at});
-  }
-
-  SHARDSIM_ALIAS(bool on() const, is_enabled())
-  SHARDSIM_ALIAS(void keep(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest),
-                 insert_if_absent(node, hash, fetched_at, newest))
-  SHARDSIM_ALIAS(void renew(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest),
-                 insert_or_refresh(node, hash, fetched_at, newest))
-
  private:
   struct OfNode {
     LruCache cache;
@@ -103,7 +75,5 @@ class NodeFetchCache {
   OverwriteLog changes_;
   Hits hits_{};
 };
-
-using Fetched SHARDSIM_ALIAS_OF(NodeFetchCache);
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 #include "models/store/index_writes.h"
 #include "models/store/service.h"
 #include "sim/cluster/counters.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/open_times.h"
@@ -22,7 +21,7 @@ namespace shardsim {
 /// With batching, a poll sends its writes like the keys of a multi-key put: those for one shard
 /// share a message and a job; see SharedMessages. Each write remains a put of its own record, with
 /// its own version, salts, capacity and retries.
-class Outbox : public CountedByCluster {
+class Outbox {
  public:
   Outbox(Service& service, Duration interval, bool is_batching = false);
   Simulation& simulation() const { return service_.simulation(); }
@@ -79,15 +78,6 @@ class Outbox : public CountedByCluster {
   const Histogram& delivery_lag_histogram() const { return lag_.completed_lag_histogram(); }
   /// The lag of all deliveries, with pending ones as censored observations.
   KaplanMeier lag_including_pending() const { return lag_.distribution_at(simulation().now()); }
-
-  SHARDSIM_ALIAS(Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes),
-                 deliver_writes_with_retries(attempt, node, writes))
-  SHARDSIM_ALIAS(std::uint64_t owed() const, pending_record_count())
-  SHARDSIM_ALIAS(KaplanMeier lag_of_all() const, lag_including_pending())
-  SHARDSIM_ALIAS(const Histogram& lag() const, delivery_lag_histogram())
-  SHARDSIM_ALIAS(Task<Duration> deliver(Attempt* attempt, NodeId node,
-                                        std::span<const Write> writes),
-                 deliver_writes_with_retries(attempt, node, writes))
 
  private:
   /// A write that awaits its node's next poll. Yields the node that sends the batch, which is open

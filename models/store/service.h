@@ -17,7 +17,6 @@
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -78,10 +77,6 @@ class Service : public System, public PartitionNames {
   virtual std::string name_of_partition_key(const Table& table, const Key& record,
                                             const Request& request) const;
 
-  // Released hooks that are no longer called.
-  virtual bool charges_capacity_by_request_key() const { return false; }
-  virtual bool charges_capacity_on_admission() const { return false; }
-
   /// Adds a table with the records `keys`, which must live as long as the system. Tables with the
   /// same placement strategy colocate equal partition keys. With `is_append_only`, records are
   /// immutable and the lower 32 bits of a record's hash are its sequence number.
@@ -125,14 +120,6 @@ class Service : public System, public PartitionNames {
   }
 
   Cluster& cluster_;
-
-  SHARDSIM_ALIAS(void use_part(const Table& table, double part), set_working_set(table, part))
-  SHARDSIM_ALIAS(Task<std::uint32_t> put_until_taken(Attempt* attempt, Write write, Duration wait,
-                                                     Route* source = nullptr),
-                 put_with_retries(attempt, write, wait, source))
-  SHARDSIM_ALIAS(Task<Reply> all_keys(const CoordinatedRequest& coordinated, Table& table),
-                 execute_multi_key_request(coordinated, table))
-  SHARDSIM_ALIAS(static Attempt follow_up(const Attempt& attempt), make_background_attempt(attempt))
 
  private:
   friend class NodeFetchCache;
@@ -295,12 +282,5 @@ class ServiceByTable : public Service {
  private:
   S& self() { return static_cast<S&>(*this); }
 };
-
-template <class S, class Drawn, std::size_t N>
-SHARDSIM_ALIAS(constexpr auto known_of(const OperationOf<S, Drawn> (&table)[N]),
-               operation_descriptors_of(table))
-SHARDSIM_ALIAS(inline double share_of(const Workload& workload,
-                                      std::span<const Operation> operations, std::string_view name),
-               request_share_of_operation(workload, operations, name))
 
 }  // namespace shardsim

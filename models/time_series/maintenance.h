@@ -7,7 +7,6 @@
 #include "models/time_series/time_series_config.h"
 #include "sim/cluster/counters.h"
 #include "sim/cluster/key_map.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 #include "sim/metrics/metric_sink.h"
@@ -17,7 +16,7 @@ namespace shardsim {
 /// Background maintenance of time-series data: merging late points into sealed blocks (compaction),
 /// computing roll-ups, and purging expired points (retention). The work competes with requests for
 /// CPU; each time slice occupies one core for a few milliseconds.
-class PointMaintenance : public CountedByCluster {
+class PointMaintenance {
  public:
   /// `write` is the mean size in bytes of one write (a batch of data points) from a device.
   PointMaintenance(Table& points, const TimeSeriesConfig& config, Bytes write, std::uint64_t seed)
@@ -66,18 +65,6 @@ class PointMaintenance : public CountedByCluster {
   const Counts& compaction_and_retention_counts() const { return counts_; }
   static void describe_metrics(const Counts& counts, MetricSink& sink);
 
-  static constexpr auto& work SHARDSIM_ALIAS_OF(rewrite_cpu_time);
-  static constexpr auto& rolling_up SHARDSIM_ALIAS_OF(roll_up_cpu_time);
-  SHARDSIM_ALIAS(bool beside(std::uint64_t block) const, block_has_unmerged_points(block))
-  SHARDSIM_ALIAS(bool any_beside() const, has_unmerged_late_points())
-  SHARDSIM_ALIAS(void start(std::span<const NodeId> nodes), start_retention_purge(nodes))
-  SHARDSIM_ALIAS(void merge(const Key& record, std::uint64_t block),
-                 schedule_block_merge(record, block))
-  SHARDSIM_ALIAS(void roll_up(const ReplicaSet& nodes, std::uint64_t points),
-                 queue_points_for_roll_up(nodes, points))
-  SHARDSIM_ALIAS(static void describe(const Counts& counts, MetricSink& sink),
-                 describe_metrics(counts, sink))
-
  private:
   /// The bytes that a node rewrites in one time slice.
   static Bytes rewrite_bytes_per_time_slice(const ServiceConfig& service,
@@ -111,7 +98,5 @@ class PointMaintenance : public CountedByCluster {
   std::uint32_t stored_epoch_{UINT32_MAX};
   Counts counts_;
 };
-
-using Upkeep SHARDSIM_ALIAS_OF(PointMaintenance);
 
 }  // namespace shardsim

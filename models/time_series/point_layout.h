@@ -10,7 +10,6 @@
 #include "models/store/records/keys.h"
 #include "models/store/records/record_history.h"
 #include "models/time_series/time_series_config.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -69,20 +68,6 @@ class PointLayout {
     return is_partitioned_by_window_only() ? 1 : config_.salts;
   }
   KeyScheme scheme() const { return collections_.scheme(); }
-
-  SHARDSIM_ALIAS(std::uint64_t place(const Key& device, std::int64_t window, std::uint64_t salt)
-                     const,
-                 partition_key(device, window, salt))
-  SHARDSIM_ALIAS(std::uint64_t place_in_window(std::int64_t window, std::uint32_t salt) const,
-                 window_partition_key(window, salt))
-  SHARDSIM_ALIAS(std::uint32_t places_of_device() const, partition_keys_per_device())
-  SHARDSIM_ALIAS(std::int64_t window(const Key& device, Duration at) const,
-                 window_index(device, at))
-  SHARDSIM_ALIAS(Duration end(const Key& device, std::int64_t window) const,
-                 window_end_time(device, window))
-  SHARDSIM_ALIAS(Key any_record(std::uint64_t partition_key_id) const,
-                 routing_key(partition_key_id))
-  SHARDSIM_ALIAS(bool shared_by_devices() const, is_partitioned_by_window_only())
 
  private:
   /// The time that has elapsed in a device's current time window when the run starts.
@@ -194,8 +179,6 @@ class PointsAtStart final : public Keys {
     return share * devices_.key_count() * pieces_ * static_cast<double>(record_size().count);
   }
 
-  SHARDSIM_ALIAS(std::vector<Key> open_window(), open_next_time_window())
-
  private:
   /// Nullopt if each device has written once per `interval`, whatever the workload's rate.
   std::optional<double> bytes_of_history() const {
@@ -222,7 +205,5 @@ class PointsAtStart final : public Keys {
   /// Index of the newest time window; stays 0 unless windows are created during the run.
   std::int64_t newest_{};
 };
-
-using PointPlaces SHARDSIM_ALIAS_OF(PointLayout);
 
 }  // namespace shardsim

@@ -13,7 +13,6 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/units.h"
 
@@ -130,22 +129,6 @@ struct TimeSeriesConfig {
   /// Candidate mitigations for hot devices and the hot newest window.
   static std::vector<CandidateChange> candidate_mitigations();
 
-  static constexpr auto kMostPlaces SHARDSIM_ALIAS_OF(kMaxPartitionsPerQuery);
-  SHARDSIM_ALIAS(bool places_stay() const, is_salt_the_leading_key_part())
-  SHARDSIM_ALIAS(Duration read_every() const, query_resolution())
-  SHARDSIM_ALIAS(Duration within_retention(Duration query_range) const,
-                 clamp_to_retention(query_range))
-  SHARDSIM_ALIAS(bool by_window() const, is_partitioned_by_window())
-  SHARDSIM_ALIAS(std::int64_t windows_kept() const, retained_window_count())
-  SHARDSIM_ALIAS(bool sealed() const, has_sealed_blocks())
-  SHARDSIM_ALIAS(Bytes stored(Bytes write_size, Duration time) const,
-                 stored_size_per_device(write_size, time))
-  SHARDSIM_ALIAS(Bytes block(Bytes write_size) const, block_size(write_size))
-  SHARDSIM_ALIAS(RollUp roll_up() const, roll_up_io_per_point())
-  SHARDSIM_ALIAS(static std::uint64_t points(Duration time, Duration every),
-                 point_count(time, every))
-  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(), candidate_mitigations())
-
  private:
   void describe_partition_settings(Fields& settings);
   void describe_query_settings(Fields& settings);
@@ -168,8 +151,5 @@ std::span<const PointsPreset> time_series_presets();
 
 /// The values of the setting `preset`: "none", then the names of time_series_presets().
 std::span<const Option> time_series_preset_options();
-
-SHARDSIM_ALIAS(inline std::span<const PointsPreset> points_presets(), time_series_presets())
-SHARDSIM_ALIAS(inline std::span<const Option> points_preset_options(), time_series_preset_options())
 
 }  // namespace shardsim

@@ -12,7 +12,6 @@
 #include "models/video/video_config.h"
 #include "models/video/video_list.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -38,8 +37,6 @@ class WeightedNumbers {
     return static_cast<double>(cumulative_[number] - before) * 0x1p-64;
   }
 
-  SHARDSIM_ALIAS(double share(std::uint32_t number) const, probability_of(number))
-
  private:
   std::vector<std::uint64_t> cumulative_;  ///< CDF scaled to 2^64, inclusive
   /// Guide table: first CDF index to search, indexed by the top random bits.
@@ -55,8 +52,6 @@ struct Video {
   static Video from_request(const Request& request) {
     return {.key = request.key, .rising = request.system_payload().hash != 0};
   }
-
-  SHARDSIM_ALIAS(static Video of(const Request& request), from_request(request))
 };
 
 /// The videos of one creator or tag, which share a partition key (or several, if salted) in a table
@@ -78,10 +73,6 @@ struct VideoGroup {
     return Collections{}.record_key_under_partition_key(
         Collections{}.salted_partition_key_index(id, salt, places), record);
   }
-
-  SHARDSIM_ALIAS(Key place(std::uint32_t i) const, routing_key(i))
-  SHARDSIM_ALIAS(Key record(const Key& video) const, record_key_of(video))
-  SHARDSIM_ALIAS(Key key(std::uint64_t salt, std::uint64_t record) const, salted_key(salt, record))
 };
 
 /// The query plan for one page of a video list.
@@ -97,14 +88,6 @@ struct Listing {
   double rows_per_partition(const VideoConfig& config) const;
   /// The entries from the first that the page reads to the end of the list; at least 1.
   double remaining_rows(const VideoConfig& config) const;
-
-  SHARDSIM_ALIAS(std::uint32_t total_rows_read(const VideoConfig& config, double partitions) const,
-                 static_cast<std::uint32_t>(std::min(remaining_rows(config),
-                                                     partitions* rows_per_partition(config))))
-  SHARDSIM_ALIAS(double rows_each(const VideoConfig& config) const, rows_per_partition(config))
-  SHARDSIM_ALIAS(std::uint32_t rows(const VideoConfig& config, double places) const,
-                 static_cast<std::uint32_t>(std::min(remaining_rows(config),
-                                                     places* rows_per_partition(config))))
 };
 
 /// The creator and tags of each video, either derived from the video's key without being stored, or
@@ -170,25 +153,6 @@ class Catalogue {
   std::pair<std::uint64_t, std::uint64_t> video_tag_pair(std::uint64_t pair_index) const;
   /// The videos imported from the user's catalog file; null if videos are generated.
   const VideoList* imported_videos() const { return list_ ? &*list_ : nullptr; }
-
-  SHARDSIM_ALIAS(Listing list_of_both(const Request& request) const,
-                 plan_creator_and_tag_listing(request))
-  SHARDSIM_ALIAS(VideoGroup by_creator(const Video& video) const, videos_of_same_creator(video))
-  SHARDSIM_ALIAS(VideoGroup by_tag(std::uint32_t tag) const, videos_with_tag(tag))
-  SHARDSIM_ALIAS(VideoGroup by_creator_and_tag(const Video& video, std::uint32_t tag) const,
-                 creator_videos_with_tag(video, tag))
-  SHARDSIM_ALIAS(std::uint32_t tag(const Key& video, std::uint64_t which) const,
-                 pick_tag_from_upload(video, which))
-  SHARDSIM_ALIAS(Listing list_of_creator(const Request& request) const,
-                 plan_creator_listing(request))
-  SHARDSIM_ALIAS(Listing list_of_tag(const Request& request) const, plan_tag_listing(request))
-  SHARDSIM_ALIAS(Listing list_of_creator_and_tag(const Request& request) const,
-                 plan_creator_and_tag_listing(request))
-  SHARDSIM_ALIAS(double mean_tags() const, mean_tags_per_video())
-  SHARDSIM_ALIAS(double all_tags() const, video_tag_pair_count())
-  SHARDSIM_ALIAS(double videos() const, video_count())
-  SHARDSIM_ALIAS(auto tagged(std::uint64_t i) const, video_tag_pair(i))
-  SHARDSIM_ALIAS(const VideoList* list() const, imported_videos())
 
  private:
   void add_random_tag(Tags& video_tags, std::uint64_t random_bits) const;

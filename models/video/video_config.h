@@ -7,7 +7,6 @@
 
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -117,16 +116,6 @@ struct VideoConfig {
   void check(Objections& problems) const;
   /// Candidate mitigations for hot tags, creators and videos.
   static std::vector<CandidateChange> candidate_mitigations();
-
-  static constexpr auto kMostTags SHARDSIM_ALIAS_OF(kMaxTags);
-  static constexpr auto kMostParts SHARDSIM_ALIAS_OF(kMaxSalts);
-  static constexpr auto kMostRead SHARDSIM_ALIAS_OF(kMaxRowsRead);
-  static constexpr auto kMuchUsed SHARDSIM_ALIAS_OF(kHotTagShare);
-  SHARDSIM_ALIAS(bool in_order(VideosBy by) const, has_table_partitioned_by(by))
-  SHARDSIM_ALIAS(bool counted_in_place() const, counter_is_colocated())
-  SHARDSIM_ALIAS(bool indexed(VideosBy by) const, has_index_table(by))
-  SHARDSIM_ALIAS(bool later(VideosBy by) const, is_index_asynchronous(by))
-  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(), candidate_mitigations())
 
  private:
   void describe_partition_settings(Fields& settings);

@@ -10,7 +10,6 @@
 #include "models/store/records/versions.h"
 #include "models/video/catalogue.h"
 #include "sim/cluster/key_map.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -54,16 +53,6 @@ class VideoIndexes {
   /// Records that all index writes of a change have completed.
   void mark_writes_completed(const EntryWrites& change);
   IndexFaults count_inconsistencies() const;
-
-  SHARDSIM_ALIAS(Table*& in(VideosBy by), table_partitioned_by(by))
-  SHARDSIM_ALIAS(Table* in(VideosBy by) const, table_partitioned_by(by))
-  SHARDSIM_ALIAS(Due changed(const Request& request, Version version, std::uint64_t edit),
-                 record_video_change(request, version, edit))
-  SHARDSIM_ALIAS(Due viewed(const Request& request) const, ranking_writes_for_view(request))
-  SHARDSIM_ALIAS(void entries_of(const Request& request, bool edit, std::vector<Write>& all) const,
-                 append_index_writes(request, edit, all))
-  SHARDSIM_ALIAS(void written(const EntryWrites& change), mark_writes_completed(change))
-  SHARDSIM_ALIAS(IndexFaults faults() const, count_inconsistencies())
 
  private:
   /// A video that was changed in this run.

@@ -9,7 +9,6 @@
 
 #include "models/video/video_config.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/records/names.h"
 
@@ -52,17 +51,6 @@ class VideoList {
   /// How many videos each creator has, and how many each tag has.
   const std::vector<std::uint64_t>& video_counts_by_creator() const { return by_creator_; }
   const std::vector<std::uint64_t>& video_counts_by_tag() const { return by_tag_; }
-
-  SHARDSIM_ALIAS(const std::string& how_read() const, parse_summary())
-  SHARDSIM_ALIAS(std::size_t number(const Key& video) const, index_of(video))
-  SHARDSIM_ALIAS(std::size_t all_tags() const, video_tag_pair_count())
-  SHARDSIM_ALIAS(auto tagged(std::size_t i) const, video_tag_pair(i))
-  SHARDSIM_ALIAS(const std::vector<std::uint64_t>& by_creator() const, video_counts_by_creator())
-  SHARDSIM_ALIAS(const std::vector<std::uint64_t>& by_tag() const, video_counts_by_tag())
-  SHARDSIM_ALIAS(std::uint64_t views(std::size_t video_index) const,
-                 view_count_of_video(video_index))
-  SHARDSIM_ALIAS(std::uint32_t creator(std::size_t video_index) const,
-                 creator_id_of_video(video_index))
 
  private:
   struct VideoRecord {

@@ -10,7 +10,6 @@
 #include "sim/cluster/identified_keys.h"
 #include "sim/cluster/key_shares.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -66,11 +65,6 @@ class VideoStream final : public DerivedWorkload, public IdentifiedKeys {
     request.rows = config_.page;
     request.value_size = VideoConfig::kEntry;
   }
-
-  SHARDSIM_ALIAS(void video(Request& request) const, set_video_record_size(request))
-  SHARDSIM_ALIAS(void counter(Request& request) const, set_counter_write_size(request))
-  SHARDSIM_ALIAS(void counters(Request& request) const, set_counter_read_size(request))
-  SHARDSIM_ALIAS(void page(Request& request) const, set_list_page_size(request))
 
  protected:
   void shape(Request& request) override;

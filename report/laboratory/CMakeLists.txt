@@ -14,7 +14,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_EXTENSIONS OFF)
 include_directories(${root})
 include_directories(SYSTEM /usr/include/wasm32-wasi/c++/v1)
-add_compile_definitions(NDEBUG SHARDSIM_OWN_BUILD XXH_INLINE_ALL BOOST_NO_CXX98_FUNCTION_BASE BOOST_DISABLE_THREADS
+add_compile_definitions(NDEBUG XXH_INLINE_ALL BOOST_NO_CXX98_FUNCTION_BASE BOOST_DISABLE_THREADS
                         JSON_NO_IO JSON_HAS_FILESYSTEM=0 JSON_HAS_EXPERIMENTAL_FILESYSTEM=0)
 # Without contraction, as in the command, so that results are bit-identical. Nothing is caught here, so
 # -fignore-exceptions omits the code for unwinding.

@@ -51,11 +51,6 @@ double host_slowdown() { return 1; }
 
 void run_on_threads(std::size_t, const std::function<void(std::size_t)>& work) { work(0); }
 
-// The library's definition, in sim/compat, also adapts the systems of earlier releases.
-std::unique_ptr<SystemModel> MakeSystemModel::create(const SystemContext& context) const {
-  return make_(context);
-}
-
 // Only the system `table` has sharding plans, and the module lacks it.
 std::unique_ptr<advisor::PlanExpander> advisor::make_plan_expander(const ConfigFile&,
                                                                    std::vector<Problem>&) {

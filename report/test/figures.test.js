@@ -325,19 +325,6 @@ test('--figures also writes the charts that the page omits because the designs a
   }
 });
 
-// Each line has a release, one of its reference results, and the figures that it wrote for that result.
-test('--figures writes every file that a release wrote for the same result', (t) => {
-  for (const line of readFileSync('../../tests/released/figures.txt', 'utf8').trim().split('\n')) {
-    const [release, scenario, ...released] = line.split(' ');
-    const stored = spawnSync('git', ['show', `${release}:results/reference/${scenario}.json`]);
-    if (stored.status !== 0 && process.env.CI !== 'true') return t.skip(`this checkout lacks the commit ${release}`);
-    assert.equal(stored.status, 0, String(stored.stderr));
-    const figures = JSON.parse(stored.stdout).sections.map(readableSection).flatMap(figureFilesOf);
-    const missing = released.filter((id) => !figures.some((f) => f.id === id));
-    assert.deepEqual(missing, [], `${release} ${scenario}`);
-  }
-});
-
 test('the label of a max throughput with a wide interval goes below it, within the figure', () => {
   const at = (rate_per_s) => ({ rate_per_s, latency_us: { get: { p50: 1000, p99: 2000 } } });
   const labelWith = (low, high) => {

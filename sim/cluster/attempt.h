@@ -5,7 +5,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/cluster/work_counters.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 
@@ -84,8 +83,6 @@ struct JobContext {
   void set_operation(OperationId operation) {
     origin = work_origin_of(operation) & ((1u << kWorkOriginBits) - 1);
   }
-
-  static constexpr std::uint8_t kMostTraced SHARDSIM_ALIAS_OF(kMaxTraced);
 };
 static_assert(sizeof(JobContext) == 24);
 
@@ -104,8 +101,6 @@ enum class Failure : std::uint8_t {
 };
 inline constexpr std::size_t kFailures = 5;
 
-struct LatencyParts;
-
 /// The reply to a request, passed from replica to coordinator to client. Each hop adds its latency
 /// and other information.
 struct Reply {
@@ -118,23 +113,9 @@ struct Reply {
     Duration lock{};       ///< wait for row locks, plus their additional hold time
 
     Duration sum() const { return network + queue + service + straggler + lock; }
-    // NOLINTNEXTLINE(google-explicit-constructor): released programs expect LatencyParts here
-    operator LatencyParts() const;
   };
 
-  /// Compatibility alias of sends_no_reply(), which released programs read both as a flag and as a
-  /// function. It overlays `failure`, so it takes no space and a copy keeps its value.
-  struct Silent {
-    unsigned char failure;
-    // NOLINTNEXTLINE(google-explicit-constructor)
-    operator bool() const { return failure == static_cast<unsigned char>(Failure::timeout); }
-    bool operator()() const { return *this; }
-  };
-
-  union {
-    Failure failure{Failure::none};
-    Silent silent;
-  };
+  Failure failure{Failure::none};
   std::uint32_t partitions_touched{1};
   Parts parts{};
   /// Version of the value read or written; 0: as loaded at the start, or unknown.
@@ -155,9 +136,6 @@ struct Reply {
     both.parts.lock += earlier_reply.parts.lock;
     return both;
   }
-
-  SHARDSIM_ALIAS(bool good() const, is_success())
-  SHARDSIM_ALIAS(Reply after(const Reply& before) const, plus_latency_of(before))
 };
 
 class NodeViews;
@@ -215,13 +193,6 @@ struct Attempt {
             .attempt = attempt_id_within_request(),
             .replica = replica_index};
   }
-
-  static constexpr std::uint32_t kMostParts SHARDSIM_ALIAS_OF(kMaxParts);
-  SHARDSIM_ALIAS(bool picky() const, has_node_restrictions())
-  SHARDSIM_ALIAS(std::uint16_t name() const, attempt_id_within_request())
-  SHARDSIM_ALIAS(DrawKey draws(std::uint16_t step = 0, std::uint16_t replica = 0) const,
-                 random_draw_key(step, replica))
-  SHARDSIM_ALIAS(std::uint16_t next_step(), next_table_operation_number())
 };
 
 /// Breakdown of a request's latency; the parts sum to it exactly.
@@ -237,22 +208,14 @@ struct LatencyParts {
   /// The latency breakdown of a finished request. `last_attempt` is the attempt that `reply`
   /// answers.
   static LatencyParts from_attempt(const Attempt& last_attempt, const Reply& reply) {
-    LatencyParts all = reply.parts;
-    all.client_wait = last_attempt.first_sent - last_attempt.request.intended_start;
-    all.retry = last_attempt.sent - last_attempt.first_sent;
-    return all;
+    return {.client_wait = last_attempt.first_sent - last_attempt.request.intended_start,
+            .network = reply.parts.network,
+            .queue = reply.parts.queue,
+            .service = reply.parts.service,
+            .retry = last_attempt.sent - last_attempt.first_sent,
+            .straggler = reply.parts.straggler,
+            .lock = reply.parts.lock};
   }
-
-  SHARDSIM_ALIAS(static LatencyParts of(const Attempt& last_attempt, const Reply& reply),
-                 from_attempt(last_attempt, reply))
 };
-inline Reply::Parts::operator LatencyParts() const {
-  return {
-      .network = network, .queue = queue, .service = service, .straggler = straggler, .lock = lock};
-}
-
-using Terms SHARDSIM_ALIAS_OF(JobContext);
-SHARDSIM_ALIAS(constexpr DrawKey draw_for(DrawKey draws, DrawFor purpose),
-               random_draw_key_for(draws, purpose))
 
 }  // namespace shardsim

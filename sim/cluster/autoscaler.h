@@ -5,7 +5,6 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/incidents.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -42,8 +41,6 @@ class Autoscaler {
   /// Starts the control loop if autoscaling is enabled.
   void start();
   const AutoscalingTally& scaling_statistics() const { return tally_; }
-
-  SHARDSIM_ALIAS(const AutoscalingTally& tally() const, scaling_statistics())
 
  private:
   Process run_autoscaling_loop();

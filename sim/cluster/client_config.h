@@ -4,7 +4,6 @@
 #include <optional>
 
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -64,8 +63,6 @@ struct ClientConfig {
   /// Replaces `timeout` for batch work, which is then neither retried after a timeout nor hedged.
   std::optional<Duration> batch_timeout{};
   void describe(Fields& f);
-
-  static constexpr std::uint32_t kMostRetries SHARDSIM_ALIAS_OF(kMaxRetries);
 };
 
 }  // namespace shardsim

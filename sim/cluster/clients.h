@@ -16,7 +16,6 @@
 #include "sim/cluster/request_log.h"
 #include "sim/cluster/ties.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -58,9 +57,6 @@ class AttemptBudget {
     balance_ -= price_;
     return true;
   }
-
-  SHARDSIM_ALIAS(void request(Time now), deposit_credit_for_request(now))
-  SHARDSIM_ALIAS(bool take(Time now), try_withdraw_attempt(now))
 
  private:
   static constexpr std::int64_t kDeposit = 1'000'000;
@@ -133,17 +129,6 @@ class Hedges {
   /// The failure reason of the race's most recently failed attempt.
   Failure& last_failure_in_race(Race race) { return races_[race.slot].failure; }
 
-  SHARDSIM_ALIAS(TimeoutList& most_of(Duration wait), timeout_list_for(wait))
-  SHARDSIM_ALIAS(void took(Duration latency), record_latency(latency))
-  SHARDSIM_ALIAS(std::optional<Duration> after() const, hedge_delay())
-  SHARDSIM_ALIAS(void request(ZoneId zone), deposit_credit_for_request(zone))
-  SHARDSIM_ALIAS(bool may_send(ZoneId zone), try_withdraw_hedge(zone))
-  SHARDSIM_ALIAS(Race open(), begin_hedged_request())
-  SHARDSIM_ALIAS(void close(Race race), end_hedged_request(race))
-  SHARDSIM_ALIAS(bool over(Race race) const, has_hedged_request_ended(race))
-  SHARDSIM_ALIAS(Runner& runner(Race race, bool hedge), primary_or_hedge_attempt(race, hedge))
-  SHARDSIM_ALIAS(Failure& failure(Race race), last_failure_in_race(race))
-
  private:
   struct State {
     std::uint32_t generation{};
@@ -205,8 +190,6 @@ class Clients {
   /// From now on, marks the attempts of the requests that `spans` traces, and reports their
   /// retries.
   void enable_tracing(SpanLog& spans) { spans_ = &spans; }
-
-  SHARDSIM_ALIAS(void trace(SpanLog& spans), enable_tracing(spans))
 
  private:
   /// Client-side state about nodes and attempts; allocated only if a setting needs it.

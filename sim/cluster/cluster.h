@@ -15,7 +15,6 @@
 #include "sim/cluster/topology.h"
 #include "sim/cluster/types.h"
 #include "sim/cluster/work_counters.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -40,8 +39,6 @@ class FailureDetector {
 
   /// When a node is marked down if it stays unresponsive from `unresponsive_since` on.
   Time time_when_marked_down(NodeId node, Time unresponsive_since) const;
-
-  SHARDSIM_ALIAS(Time suspects(NodeId node, Time since) const, time_when_marked_down(node, since))
 
  private:
   Time last_heartbeat(NodeId node, Time before) const;
@@ -196,23 +193,6 @@ class Cluster {
   Member placement_member(NodeId id) const;
   std::uint32_t core_count(NodeId id) const { return nodes_[id.index()]->setup().servers; }
 
-  SHARDSIM_ALIAS(bool all_heard() const, all_nodes_reachable())
-  SHARDSIM_ALIAS(void watch_silence(std::function<void(NodeId)> f),
-                 on_liveness_change(std::move(f)))
-  SHARDSIM_ALIAS(void leave(NodeId node), mark_node_left(node))
-  SHARDSIM_ALIAS(DetectionTally detection() const, failure_detection_tally())
-  SHARDSIM_ALIAS(void use_storage(std::uint64_t seed), enable_storage_model(seed))
-  SHARDSIM_ALIAS(TiedRequests& use_ties(std::uint64_t seed), enable_tied_requests(seed))
-  SHARDSIM_ALIAS(bool believed_up(NodeId id) const, is_believed_up(id))
-  SHARDSIM_ALIAS(bool believed_up(NodeId by, NodeId id) const, is_believed_up(by, id))
-  SHARDSIM_ALIAS(bool believed_up(ZoneId by, NodeId id) const, is_believed_up(by, id))
-  SHARDSIM_ALIAS(Member member(NodeId id) const, placement_member(id))
-  SHARDSIM_ALIAS(std::uint32_t servers(NodeId id) const, core_count(id))
-  SHARDSIM_ALIAS(void trace(SpanLog& spans), enable_tracing(spans))
-  SHARDSIM_ALIAS(const TiedRequests* ties() const, tied_requests())
-  SHARDSIM_ALIAS(Time left_at(NodeId node) const, time_when_node_left(node))
-  SHARDSIM_ALIAS(StorageShared* storage() const, shared_storage_state())
-
   /// Multiplies all CPU times of the nodes, present and future, and of the routers. Call it once,
   /// before the run starts.
   void scale_cpu_times(double factor);
@@ -259,7 +239,5 @@ class Cluster {
   CacheReads unrecorded_cache_reads_{};
   std::uint32_t node_cache_flushes_{};
 };
-
-using Detector SHARDSIM_ALIAS_OF(FailureDetector);
 
 }  // namespace shardsim

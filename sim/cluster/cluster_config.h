@@ -8,7 +8,6 @@
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/work_counters.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/products/databases.h"
 #include "sim/products/products.h"
 
@@ -70,14 +69,6 @@ struct ServiceConfig {
   }
   void describe(Fields& f);
 
-  SHARDSIM_ALIAS(ServiceConfig of_log() const, service_times_for_append_only_table())
-  SHARDSIM_ALIAS(const Durations& further(const Durations& first) const,
-                 time_per_additional_record(first))
-  SHARDSIM_ALIAS(Duration mean(const Durations& first, double n) const,
-                 mean_batch_service_time(first, n))
-  SHARDSIM_ALIAS(Duration reading(Bytes records) const, read_time_for_size(records))
-  SHARDSIM_ALIAS(Duration writing(Bytes record) const, write_time_for_size(record))
-
  private:
   static Duration time_for_size(Duration time_per_kib, Bytes size) {
     const double ns =
@@ -103,8 +94,6 @@ struct NodeConfig {
   void describe(Fields& f);
   /// Selects an entry of database_presets() and applies its default service times.
   void apply_database_preset(std::size_t preset_index);
-
-  SHARDSIM_ALIAS(void run(std::size_t database_number), apply_database_preset(database_number))
 };
 
 /// Settings for nodes that differ from the others. Entries apply to the nodes with the highest

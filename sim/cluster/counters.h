@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -146,12 +145,6 @@ class RunCounters {
     for (const auto& f : warmup_callbacks_) f();
   }
 
-  SHARDSIM_ALIAS(std::vector<LoadCounters> growing() const, load_dependent_counters())
-  SHARDSIM_ALIAS(void add_since_start(std::function<LoadCounters()> find),
-                 add_without_warmup_reset(std::move(find)))
-  SHARDSIM_ALIAS(void after_warmup(std::function<void()> callback),
-                 call_when_warmup_ends(std::move(callback)))
-
  private:
   std::vector<std::function<LoadCounters()>> growing_;
   std::vector<std::function<void()>> warmup_callbacks_;
@@ -177,14 +170,6 @@ class SkippedLoad {
   void reset_counter_baseline(const std::vector<LoadCounters>& counters,
                               double skipped_to_sampled_ratio);
 
-  SHARDSIM_ALIAS(void go_on(const std::vector<LoadCounters>& all, double times),
-                 extrapolate(all, times))
-  SHARDSIM_ALIAS(void sample_begins(const std::vector<LoadCounters>& counters),
-                 begin_sample(counters))
-  SHARDSIM_ALIAS(void sample_ends(const std::vector<LoadCounters>& counters), end_sample(counters))
-  SHARDSIM_ALIAS(void restart(const std::vector<LoadCounters>& counters, double times),
-                 reset_counter_baseline(counters, times))
-
  private:
   using Values = std::vector<std::vector<std::int64_t>>;
   static Values snapshot_counter_values(const std::vector<LoadCounters>& counters);
@@ -194,16 +179,5 @@ class SkippedLoad {
   Values from_;  ///< baseline: values at the end of the sample or the last reset_counter_baseline()
   double passed_{};  ///< skipped requests at the baseline, in multiples of a sample
 };
-
-/// Compatibility base for components that register their counters with the cluster. Released
-/// programs reset and collect these counters themselves; such calls now have nothing left to do.
-struct CountedByCluster {
-  void begin_measurement() {}
-  void load_counters(std::vector<LoadCounters>& /*all*/) {}
-  LoadCounters load_counters() { return {}; }
-};
-
-template <class Counters>
-SHARDSIM_ALIAS(LoadCounters counters_in(Counters& c), view_struct_as_load_counters(c))
 
 }  // namespace shardsim

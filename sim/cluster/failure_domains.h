@@ -8,7 +8,6 @@
 
 #include "sim/cluster/topology.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -41,8 +40,6 @@ class NodeGroup {
   bool has(NodeId node, RackId rack) const;
   bool has(ZoneId client_zone) const { return zones_[client_zone.index()] != inverted_; }
 
-  SHARDSIM_ALIAS(void invert(), replace_with_complement())
-
  private:
   std::uint32_t zones_in_region_;
   std::uint32_t racks_in_zone_;
@@ -54,11 +51,5 @@ class NodeGroup {
 
 /// Builds a group from failure domain names and node numbers, all of which must be valid.
 NodeGroup parse_node_group(const std::vector<std::string>& names, const TopologyConfig& topology);
-
-using Place SHARDSIM_ALIAS_OF(FailureDomain);
-inline constexpr auto& place_named SHARDSIM_ALIAS_OF(parse_failure_domain);
-SHARDSIM_ALIAS(inline NodeGroup group_of(const std::vector<std::string>& names,
-                                         const TopologyConfig& topology),
-               parse_node_group(names, topology))
 
 }  // namespace shardsim

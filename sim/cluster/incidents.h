@@ -8,7 +8,6 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/fault_config.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 
@@ -26,8 +25,6 @@ struct OpenTally {
     lasted += (now - since) * std::int64_t{open};
     since = now;
   }
-
-  SHARDSIM_ALIAS(void account(Time now), accrue_fault_duration(now))
 };
 
 /// Counts of network partitions, message-loss periods, outages and lost disks in a run.
@@ -90,13 +87,6 @@ class Incidents {
   /// Incident counts and durations up to now.
   IncidentTally incident_statistics() const;
 
-  SHARDSIM_ALIAS(std::vector<NodeId> join(std::uint32_t nodes), add_nodes(nodes))
-  SHARDSIM_ALIAS(void leave(const std::vector<NodeId>& nodes), decommission_nodes(nodes))
-  SHARDSIM_ALIAS(Time last_change() const, last_membership_change())
-  SHARDSIM_ALIAS(Time next_change(Time now) const, next_join_time(now))
-  SHARDSIM_ALIAS(void expect_change(Time at), expect_node_join_at(at))
-  SHARDSIM_ALIAS(IncidentTally tally() const, incident_statistics())
-
  private:
   Process run_scheduled_event(const EventConfig* event);
   void begin_event_faults(const EventConfig& event_config, FaultId fault);
@@ -130,11 +120,5 @@ class Incidents {
   IncidentTally tally_{};
   std::vector<NodeId> drawn_to_leave_;
 };
-
-SHARDSIM_ALIAS(inline std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
-                                                          const std::vector<EventConfig>& events,
-                                                          const std::vector<FaultConfig>& faults,
-                                                          std::uint64_t seed, Duration run),
-               random_fault_intervals(cluster, events, faults, seed, run))
 
 }  // namespace shardsim

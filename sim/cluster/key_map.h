@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -78,13 +77,6 @@ class KeyMap {
       if (slot.occupied) visit(slot.hash, slot.value);
     }
   }
-
-  SHARDSIM_ALIAS(static double memory(std::size_t expected_key_count),
-                 memory_bytes_for(expected_key_count))
-  template <class Visit>
-  SHARDSIM_ALIAS(void each(const Visit& visit) const, for_each_entry(visit))
-  template <class Visit>
-  SHARDSIM_ALIAS(void each(const Visit& visit), for_each_entry(visit))
 
  private:
   struct Slot {

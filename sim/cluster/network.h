@@ -10,7 +10,6 @@
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/node.h"
 #include "sim/cluster/topology.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/simulation.h"
 
@@ -51,7 +50,7 @@ struct NetworkCounters {
 /// receiver's interface. Sending and receiving overlap (cut-through), so transmission time counts
 /// once. Each interface is a FIFO queue. Client interfaces have the nodes' bandwidth but never
 /// queue.
-class Network : public CountedByCluster {
+class Network {
  public:
   Network(Simulation& simulation, const Topology& topology, const NetworkConfig& config,
           Nodes& nodes)
@@ -87,14 +86,11 @@ class Network : public CountedByCluster {
     }
     /// The receiver will wake `waiter`, so its frame is prefetched while the message arrives.
     void prefetch_on_arrival(const ChainedAction* waiter) { next = waiter; }
-    void prefetch_on_arrival(const Action* /*waiter*/) {}  ///< for released programs
     bool await_resume() const {
       if (span_ != 0) [[unlikely]]
         trace_arrival();
       return !lost_;
     }
-
-    SHARDSIM_ALIAS(void will_wake(const Action* waiter), prefetch_on_arrival(waiter))
 
    private:
     friend class Network;
@@ -227,9 +223,6 @@ class Network : public CountedByCluster {
         !faults_.can_lose_messages() && spans_ == nullptr && simulation_.history() == nullptr;
     cut_ = faults_.has_partition();
   }
-
-  SHARDSIM_ALIAS(void tell(SpanLog& spans), enable_tracing(spans))
-  SHARDSIM_ALIAS(bool cut() const, has_partition())
 
  private:
   /// A node's location, kept apart so that sending to the node causes no cache miss on it.

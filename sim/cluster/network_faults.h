@@ -5,7 +5,6 @@
 
 #include "sim/cluster/failure_domains.h"
 #include "sim/cluster/node.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -25,8 +24,6 @@ struct NetworkEndpoint {
   bool is_in_group(const NodeGroup& group) const {
     return client ? group.has(zone) : group.has(node, rack);
   }
-
-  SHARDSIM_ALIAS(bool in(const NodeGroup& group) const, is_in_group(group))
 };
 
 /// The active network faults: partitions between two groups, isolated nodes, and random message
@@ -61,21 +58,6 @@ class NetworkFaults {
   /// The begin of the earliest active partition between groups; kNever if there is none.
   Time partitioned_since() const { return cuts_.empty() ? kNever : cuts_.front().since; }
 
-  SHARDSIM_ALIAS(void lose(FaultId id, double p, std::vector<NodeId> nodes),
-                 begin_packet_loss(id, p, std::move(nodes)))
-  SHARDSIM_ALIAS(void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now),
-                 begin_partition(cause, std::move(from), std::move(to), one_way, now))
-  SHARDSIM_ALIAS(void cut_off(NodeId node, Time now), isolate_node(node, now))
-  SHARDSIM_ALIAS(bool any() const, can_lose_messages())
-  SHARDSIM_ALIAS(bool cuts() const, has_partition())
-  SHARDSIM_ALIAS(bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const,
-                 is_blocked(from, to))
-  SHARDSIM_ALIAS(double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const,
-                 loss_probability(from, to))
-  SHARDSIM_ALIAS(Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const,
-                 blocked_since(from, to))
-  SHARDSIM_ALIAS(void end(FaultId cause), end_fault(cause))
-
  private:
   struct Cut {
     FaultId cause{};
@@ -104,7 +86,5 @@ class NetworkFaults {
   std::vector<Loss> losses_;
   std::vector<CutOff> cut_off_;
 };
-
-using NetworkEnd SHARDSIM_ALIAS_OF(NetworkEndpoint);
 
 }  // namespace shardsim

@@ -14,7 +14,6 @@
 #include "sim/cluster/types.h"
 #include "sim/cluster/wait.h"
 #include "sim/cluster/work_counters.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/simulation.h"
 
 namespace shardsim {
@@ -41,9 +40,6 @@ struct Served {
   Served plus_times_of(const Served& earlier_job) const {
     return {how, waiting, queued + earlier_job.queued, service + earlier_job.service};
   }
-
-  SHARDSIM_ALIAS(bool silent() const, sends_no_reply())
-  SHARDSIM_ALIAS(Served after(const Served& before) const, plus_times_of(before))
 };
 
 class NodeStorage;
@@ -201,17 +197,6 @@ class alignas(64) Node {
     /// The node's queue length when this job completed.
     std::uint32_t queue_length_at_end() const { return waiting_; }
 
-    static constexpr std::uint32_t kMostAccesses SHARDSIM_ALIAS_OF(kMaxAccesses);
-    SHARDSIM_ALIAS(void waits_for_log(), require_log_flush())
-    SHARDSIM_ALIAS(bool logged() const, needs_log_flush())
-    SHARDSIM_ALIAS(void stored(bool done, Duration waited), finish_storage_wait(done, waited))
-    SHARDSIM_ALIAS(bool silent() const, sends_no_reply())
-    SHARDSIM_ALIAS(Duration queued() const, queue_time())
-    SHARDSIM_ALIAS(Duration service() const, service_time())
-    SHARDSIM_ALIAS(std::uint32_t waiting() const, queue_length_at_end())
-    SHARDSIM_ALIAS(void accesses(std::uint32_t n), set_disk_reads(n))
-    SHARDSIM_ALIAS(std::uint32_t accesses() const, disk_reads())
-
    private:
     friend class Node;
     // Ends the service, unless the node crashed or paused meanwhile.
@@ -292,26 +277,6 @@ class alignas(64) Node {
       report_reception(transmission);
     return reserve_network_interface(receiving_until_, transmission_start, transmission);
   }
-
-  SHARDSIM_ALIAS(Job replicate(Duration d, const JobContext* c = nullptr),
-                 serve_ignoring_queue_limit(d, c))
-  SHARDSIM_ALIAS(std::uint32_t life() const, incarnation())
-  SHARDSIM_ALIAS(void tell(SpanLog& spans), enable_tracing(spans))
-  SHARDSIM_ALIAS(bool keep(Action& message), hold_message_if_paused(message))
-  SHARDSIM_ALIAS(bool up() const, is_up())
-  SHARDSIM_ALIAS(void discipline(const QueueConfig& config), set_queue_discipline(config))
-  SHARDSIM_ALIAS(double slowness() const, slowdown_factor())
-  SHARDSIM_ALIAS(Time send_through(Duration transmission), occupy_outbound_interface(transmission))
-  SHARDSIM_ALIAS(Time receive_through(Time begun, Duration transmission),
-                 occupy_inbound_interface(begun, transmission))
-  SHARDSIM_ALIAS(void count_sent(Bytes size), count_sent_message(size))
-  SHARDSIM_ALIAS(Job serve_beyond_queue(Duration demand, const JobContext* context = nullptr),
-                 serve_ignoring_queue_limit(demand, context))
-  SHARDSIM_ALIAS(SpanLog* spans() const, span_log())
-  SHARDSIM_ALIAS(std::uint32_t busy_servers() const, busy_cores())
-  template <class Part>
-  SHARDSIM_ALIAS(void use(Part&& part), attach(std::forward<Part>(part)))
-  SHARDSIM_ALIAS(void restore(), bring_up_at_full_speed())
 
  private:
   static Time reserve_network_interface(Time& busy_until, Time earliest_start,

@@ -3,7 +3,6 @@
 #include <cstdint>
 
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/products/contention.h"
 
 namespace shardsim {
@@ -20,8 +19,6 @@ struct QueueConfig {
   bool is_plain_fifo() const { return order == QueueOrder::fifo && shedding == Shedding::none; }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
-
-  SHARDSIM_ALIAS(bool plain() const, is_plain_fifo())
 };
 
 struct ContentionConfig {
@@ -85,8 +82,6 @@ struct StorageConfig {
   }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
-
-  SHARDSIM_ALIAS(bool any() const, is_enabled())
 };
 
 }  // namespace shardsim

@@ -6,7 +6,6 @@
 
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -25,8 +24,6 @@ struct NodeCondition {
   bool is_unresponsive() const {
     return (*this)[NodeFault::crash] || (*this)[NodeFault::pause] || (*this)[NodeFault::cut_off];
   }
-
-  SHARDSIM_ALIAS(bool silent() const, is_unresponsive())
 };
 
 class Network;
@@ -54,13 +51,6 @@ class NodeFaults {
   const NodeCondition& condition(NodeId node) const { return nodes_[node.index()].condition; }
   /// For each NodeFault, how often it occurred up to `now`, and how long it lasted.
   std::array<FaultTally, kNodeFaults> statistics_by_fault_kind(Time now) const;
-
-  SHARDSIM_ALIAS(auto tallies(Time now) const, statistics_by_fault_kind(now))
-  SHARDSIM_ALIAS(void begin(NodeId node, NodeFault fault_kind, FaultId cause,
-                            double slowdown_factor, Time now),
-                 begin_fault(node, fault_kind, cause, slowdown_factor, now))
-  SHARDSIM_ALIAS(void end(NodeId node, FaultId cause, Time now), end_fault(node, cause, now))
-  SHARDSIM_ALIAS(void end_all(NodeId node, Time now), end_all_faults(node, now))
 
  private:
   struct Fault {

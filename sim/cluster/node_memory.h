@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -33,11 +32,6 @@ class AccessAgeDistribution {
   /// The LRU miss ratio if the fraction `cached_fraction` of all records fits in memory (Che's
   /// approximation).
   double lru_miss_ratio(double cached_fraction) const;
-
-  SHARDSIM_ALIAS(double older(double uses) const, access_fraction_older_than(uses))
-  SHARDSIM_ALIAS(double age(double older) const, access_age_tail_quantile(older))
-  SHARDSIM_ALIAS(double misses(double fits) const, lru_miss_ratio(fits))
-  SHARDSIM_ALIAS(const std::vector<Point>& points() const, age_distribution_points())
 
  private:
   std::vector<Point> points_;
@@ -70,12 +64,6 @@ class NodeMemory {
   bool access_record(std::uint64_t record, Bytes size);
   /// Whether all data of the node is in memory.
   bool is_fully_cached() const { return has_all_; }
-
-  static constexpr std::size_t kMostKnown SHARDSIM_ALIAS_OF(kMaxTracked);
-  SHARDSIM_ALIAS(void hold(double bytes, double share), set_data_size(bytes, share))
-  SHARDSIM_ALIAS(void lose_all(), clear())
-  SHARDSIM_ALIAS(bool use(std::uint64_t record, Bytes size), access_record(record, size))
-  SHARDSIM_ALIAS(bool has_all() const, is_fully_cached())
 
  private:
   /// Cached bytes last accessed in one time range: from the previous age bucket's `until` to this
@@ -114,7 +102,5 @@ class NodeMemory {
   std::size_t tracked_count_{};
   std::uint64_t untracked_mask_{};  ///< records whose hash has any of these bits are not tracked
 };
-
-using UseAges SHARDSIM_ALIAS_OF(AccessAgeDistribution);
 
 }  // namespace shardsim

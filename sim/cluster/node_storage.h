@@ -12,7 +12,6 @@
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/node_memory.h"
 #include "sim/cluster/random_pauses.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/permits.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -49,12 +48,6 @@ struct StorageShared {
   /// Describes the stored data, for the nodes' caches.
   void set_dataset(const Popularity& popularity, double records, std::function<Data()> count_data);
   void recompute_stored_bytes_per_node();
-
-  SHARDSIM_ALIAS(void rest_merges(), pause_compaction())
-  SHARDSIM_ALIAS(void go_on_with_merges(Simulation& simulation), resume_compaction(simulation))
-  SHARDSIM_ALIAS(void know(const Popularity& p, double n, const std::function<Data()>& f),
-                 set_dataset(p, n, f))
-  SHARDSIM_ALIAS(void count_again(), recompute_stored_bytes_per_node())
 };
 
 /// A node's write-ahead log, cache and disk, and their background work: compaction and snapshots.
@@ -104,16 +97,6 @@ class NodeStorage {
   /// Waits for the job's disk reads and log flush, then resumes its process. The node calls this
   /// when the job's service ends.
   Process finish_job_io(Node::Job* job);
-
-  SHARDSIM_ALIAS(std::uint32_t look_up(std::uint64_t record, Bytes size, Bytes before = {}),
-                 look_up_and_count_disk_reads(record, size, before))
-  SHARDSIM_ALIAS(Task<bool> flushed(), wait_until_durable())
-  SHARDSIM_ALIAS(Process finish(Node::Job* job), finish_job_io(job))
-  SHARDSIM_ALIAS(void stream(Node::Job& job, Bytes size, bool modifies_data = false),
-                 add_sequential_io(job, size, modifies_data))
-  SHARDSIM_ALIAS(void note_write(std::uint64_t record, Bytes size),
-                 record_served_write(record, size))
-  SHARDSIM_ALIAS(bool has_log() const, has_write_ahead_log())
 
  private:
   /// Suspends while the node is paused.

@@ -10,7 +10,6 @@
 #include "sim/cluster/client_config.h"
 #include "sim/cluster/key_map.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 
@@ -75,15 +74,6 @@ class NodeViews {
     update_moving_average(seen.service_ns, static_cast<double>(service_time.count()), first);
     update_moving_average(seen.queue, queue_length, first);
   }
-
-  SHARDSIM_ALIAS(void asked(std::size_t observer, NodeId node), record_request(observer, node))
-  SHARDSIM_ALIAS(void given_up(std::size_t observer, NodeId node),
-                 record_abandoned_request(observer, node))
-  SHARDSIM_ALIAS(void answered(std::size_t observer, NodeId node, Duration response,
-                               Duration service, std::uint32_t queue),
-                 record_reply(observer, node, response, service, queue))
-  SHARDSIM_ALIAS(View of(std::size_t observer, NodeId node) const,
-                 node_stats_seen_by(observer, node))
 
  private:
   // The weight of the newest value in a moving average, as in C3 (NSDI 2015).
@@ -156,13 +146,6 @@ class CircuitBreakers {
       open_breaker(b, now);
   }
   std::uint64_t times_opened() const { return openings_; }
-
-  SHARDSIM_ALIAS(bool allows(ZoneId zone, NodeId node, Time now) const,
-                 allows_attempt(zone, node, now))
-  SHARDSIM_ALIAS(bool sent(ZoneId zone, NodeId node), record_attempt_sent(zone, node))
-  SHARDSIM_ALIAS(void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now),
-                 record_attempt_result(zone, node, probing, result, now))
-  SHARDSIM_ALIAS(std::uint64_t openings() const, times_opened())
 
  private:
   struct Breaker {

@@ -10,7 +10,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -250,7 +249,5 @@ class PlacementFactoryOf final : public PlacementFactory {
  private:
   Parameters parameters_{};
 };
-
-using Soon SHARDSIM_ALIAS_OF(PrefetchStage);
 
 }  // namespace shardsim

@@ -5,7 +5,6 @@
 
 #include "sim/cluster/node.h"
 #include "sim/cluster/ties.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -35,11 +34,6 @@ class Node::Discipline {
   bool is_canceled_or_expired(const Job& job, Time now) const;
   /// Ends all waiting jobs as lost.
   void fail_all_queued_jobs(Node& node);
-
-  SHARDSIM_ALIAS(bool put(Node& node, Job& job), try_enqueue(node, job))
-  SHARDSIM_ALIAS(Job* take(Node& node), dequeue_next_job(node))
-  SHARDSIM_ALIAS(void lose_all(Node& node), fail_all_queued_jobs(node))
-  SHARDSIM_ALIAS(void use(const TiedRequests* ties), set_tied_requests(ties))
 
  private:
   struct JobList {

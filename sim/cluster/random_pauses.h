@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
@@ -34,8 +33,6 @@ class RandomPauses {
     }
     return end;
   }
-
-  SHARDSIM_ALIAS(Time end_of(Time now, Duration work), completion_time(now, work))
 
  private:
   struct Pause {

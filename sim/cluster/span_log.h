@@ -10,7 +10,6 @@
 #include "sim/cluster/node_faults.h"
 #include "sim/cluster/span.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -54,26 +53,6 @@ class SpanLog {
   /// Records the completion of a job that arrived at the node at `begin`.
   void record_job_end(const JobContext& context, NodeId node, Time begin, const Node::Job& job,
                       Time now);
-
-  static constexpr std::size_t kMostRequests SHARDSIM_ALIAS_OF(kMaxRequests);
-  SHARDSIM_ALIAS(std::uint8_t number_of(RequestId request) const, traced_request_number(request))
-  SHARDSIM_ALIAS(std::span<const Span> of(std::size_t index) const, spans_of_request(index))
-  SHARDSIM_ALIAS(void retried(const JobContext& context, Failure why, Time now),
-                 record_retry(context, why, now))
-  SHARDSIM_ALIAS(void changed(NodeId node, const NodeCondition& before, const NodeCondition& after,
-                              Time now),
-                 record_fault_changes(node, before, after, now))
-  SHARDSIM_ALIAS(std::uint32_t sent(const JobContext& context, NodeId from, NodeId to, Time now),
-                 record_message_sent(context, from, to, now))
-  SHARDSIM_ALIAS(void arrived(std::uint32_t message, Time now),
-                 record_message_arrival(message, now))
-  SHARDSIM_ALIAS(void ended(const JobContext& context, NodeId node, Time begin,
-                            const Node::Job& job, Time now),
-                 record_job_end(context, node, begin, job, now))
-  SHARDSIM_ALIAS(std::span<const Span> spans_of(std::size_t traced_request_index) const,
-                 spans_of_request(traced_request_index))
-  SHARDSIM_ALIAS(std::span<const FailedAttempt> failures_of(std::size_t traced_request_index) const,
-                 failed_attempts_of_request(traced_request_index))
 
  private:
   struct RequestSpans {

@@ -25,12 +25,8 @@ class System {
   /// Starts the system. Called once, before the first simulated event and any write.
   virtual void start() = 0;
   /// Prefetches what serving `request` will read first, since it will be sent soon.
-  virtual void prefetch(const Request& request, PrefetchStage cache_prefetch_stage) {
-    expect(request, cache_prefetch_stage);
-  }
-  /// Compatibility alias of prefetch().
-  virtual void expect([[maybe_unused]] const Request& request,
-                      [[maybe_unused]] PrefetchStage stage) {}
+  virtual void prefetch([[maybe_unused]] const Request& request,
+                        [[maybe_unused]] PrefetchStage stage) {}
   /// Starts to serve an attempt at its send time. The system answers or refuses through
   /// `reply_to_client`, or never replies; its work continues after a client timeout. Returns the
   /// node that the attempt was sent to, or kNoNode.
@@ -53,8 +49,6 @@ class System {
   /// The node that now leads the partition of the first (most popular) key; kNoNode if none does.
   virtual NodeId leader_of_first_key() { return kNoNode; }
 
-  /// Compatibility hook for systems that do not use Cluster::counters(). The order must be stable.
-  virtual std::vector<LoadCounters> load_counters() { return {}; }
   /// Whether repair after a fault is still pending; a sampled run skips no time meanwhile.
   virtual bool recovering() const { return false; }
   /// Whether a data migration is in progress.

@@ -1,48 +1,19 @@
 #pragma once
 
-#include <concepts>
 #include <memory>
 #include <span>
 #include <string_view>
 
 #include "sim/cluster/system_model.h"
 #include "sim/cluster/system_parts.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
 class MetricSink;
-class SystemFactory;
 struct FitInput;
 struct SystemFit;
 
-/// A function that creates a system's model. It may instead create a released SystemFactory, which
-/// sim/compat/system_factory.cpp adapts.
-class MakeSystemModel {
- public:
-  using Function = std::unique_ptr<SystemModel> (*)(const SystemContext&);
-  using ReleasedFunction =
-      std::unique_ptr<SystemFactory> (*)(std::span<const PlacementStrategy* const>);
-
-  constexpr MakeSystemModel() = default;
-  // NOLINTBEGIN(google-explicit-constructor): stands for a function pointer
-  constexpr MakeSystemModel(std::convertible_to<Function> auto make) : make_(make) {}
-  constexpr MakeSystemModel(std::convertible_to<ReleasedFunction> auto make)
-    requires(!std::convertible_to<decltype(make), Function> &&
-             !std::same_as<decltype(make), MakeSystemModel>)
-      : released_(make) {}
-  /// Released programs test, compare, dereference and store `make` as a function pointer.
-  operator ReleasedFunction() const;
-  // NOLINTEND(google-explicit-constructor)
-
-  std::unique_ptr<SystemModel> create(const SystemContext& context) const;
-  /// The released form of create().
-  std::unique_ptr<SystemFactory> operator()(std::span<const PlacementStrategy* const>) const;
-
- private:
-  Function make_{};
-  ReleasedFunction released_{};
-};
+using MakeSystemModel = std::unique_ptr<SystemModel> (*)(const SystemContext&);
 
 /// Hints by which `fit` matches a user's table to a system, and what it then compares. Keywords are
 /// singular and are matched against column and file names.
@@ -61,7 +32,7 @@ struct SystemKind {
   std::string_view theory;
   std::string_view source;
   std::span<const Operation> operations;  ///< the operations, in the order of OperationId
-  MakeSystemModel make;
+  MakeSystemModel make{};
   /// A short, runnable example config.
   std::string_view example;
   /// Whether configs may have a section with the system's name; see
@@ -78,17 +49,8 @@ struct SystemKind {
   /// The default of `show` in a sweep, as JSON pointers. "<operation>" stands for each operation
   /// that has requests.
   std::span<const std::string_view> shown_metrics{};
-  /// Settings with SettingRole::workload, for released systems; others call Fields::role().
-  std::span<const std::string_view> workload_settings{};
   /// The system's part of a config that `fit` writes; may be null. See system_fit.h.
   SystemFit (*fit)(const FitInput& input){};
 };
 
-using Remedy SHARDSIM_ALIAS_OF(CandidateChange);
-
 }  // namespace shardsim
-
-// Released programs expect SystemFactory here.
-#ifndef SHARDSIM_OWN_BUILD
-#include <sim/compat/system_factory.h>
-#endif

@@ -6,7 +6,6 @@
 
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/network.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -45,16 +44,6 @@ class TiedRequests {
   /// How many attempts were canceled before their work began.
   std::uint64_t canceled_attempts() const { return cancelled_; }
 
-  SHARDSIM_ALIAS(bool called_off(const JobContext& context) const, is_canceled(context))
-  SHARDSIM_ALIAS(void open(std::uint64_t request, std::uint16_t attempt, JobContext& context),
-                 create_tied_attempt_pair(request, attempt, context))
-  SHARDSIM_ALIAS(void sent(const JobContext& context, NodeId node),
-                 record_attempt_sent(context, node))
-  SHARDSIM_ALIAS(void end(const JobContext& context), record_attempt_end(context))
-  SHARDSIM_ALIAS(void begun(const JobContext& context, NodeId node),
-                 record_service_start(context, node))
-  SHARDSIM_ALIAS(std::uint64_t cancelled() const, canceled_attempts())
-
  private:
   static constexpr std::size_t kInitialCapacity = 1024;  // initial capacity of ties_
   struct Side {
@@ -82,7 +71,5 @@ class TiedRequests {
   std::vector<std::uint32_t> free_;
   std::uint64_t cancelled_{};
 };
-
-using Ties SHARDSIM_ALIAS_OF(TiedRequests);
 
 }  // namespace shardsim

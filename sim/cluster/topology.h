@@ -6,7 +6,6 @@
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -44,10 +43,6 @@ class Topology {
   Duration latency(ZoneId client_zone, RackId node_rack) const {
     return latency_between(clients_[client_zone.index()], racks_[node_rack.index()]);
   }
-
-  SHARDSIM_ALIAS(std::size_t zones() const, zone_count())
-  SHARDSIM_ALIAS(std::size_t racks() const, rack_count())
-  SHARDSIM_ALIAS(std::string name_of(RackId rack) const, rack_path(rack))
 
  private:
   /// A rack's zone and hub. The hub is the nearest of the rack itself, its zone and its region that

@@ -5,7 +5,6 @@
 #include <span>
 #include <string_view>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/units.h"
 
@@ -27,11 +26,6 @@ inline constexpr std::uint32_t kFirstCacheId = 3u << 29;
 constexpr bool is_cache(NodeId node) { return node.value >> 29 == 3; }
 /// False for a router, for a cache and for kNoNode.
 constexpr bool is_data_node(NodeId node) { return node.value < kFirstRouterId; }
-/// A small, unique index for each node and router; routers have the odd ones. Only released
-/// programs use it.
-constexpr std::size_t index_among_nodes_and_routers(std::size_t id) {
-  return id < kFirstRouterId ? 2 * id : 2 * (id - kFirstRouterId) + 1;
-}
 
 /// The key of a record, as a placement sees it.
 struct Key {
@@ -90,7 +84,6 @@ struct Request {
   Bytes value_size{};     ///< size of the value read or written, or of each row of a scan
   std::uint32_t rows{1};  ///< number of records: 1, the length of a scan, or the number of keys
   OperationId operation{};
-  std::uint8_t names{1};  ///< unused; kept for released programs
   ZoneId zone{};          ///< zone of the client
   float update_share{1};  ///< fraction of the value that a partial update writes
 
@@ -106,9 +99,6 @@ struct Request {
     const double bytes = static_cast<double>(value_size.count) * double{update_share};
     return Bytes{static_cast<std::int64_t>(bytes + 0.5)};
   }
-
-  SHARDSIM_ALIAS(Key& detail(), system_payload())
-  SHARDSIM_ALIAS(const Key& detail() const, system_payload())
 };
 
 /// One replica of a record on a node.
@@ -129,8 +119,5 @@ std::uint64_t xxhash_of_name(std::string_view name);
 /// in its upper bits and the name's XXH64 below, so that keys with equal prefixes stay distinct.
 std::uint64_t hash_with_prefix(std::uint64_t short_hash, int short_hash_bits,
                                std::string_view key_name);
-
-inline constexpr auto kMostReplicas SHARDSIM_ALIAS_OF(kMaxReplicas);
-inline constexpr auto& hash_below_place SHARDSIM_ALIAS_OF(hash_with_prefix);
 
 }  // namespace shardsim

@@ -10,7 +10,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/records/file_read.h"
 
@@ -53,8 +52,6 @@ struct Popularity {
   double key_count{};
   /// The share of the requests that go to the `top_key_count` most popular keys.
   double request_share_of_top_keys(double top_key_count) const;
-
-  SHARDSIM_ALIAS(double top(double n) const, request_share_of_top_keys(n))
 };
 
 /// The lasting load that has accumulated the stored records: without a challenge's changes, flash

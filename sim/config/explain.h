@@ -7,7 +7,6 @@
 
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -41,12 +40,5 @@ bool pointer_matches(std::string_view setting_pointer, std::string_view pointer)
 /// The resolved config: every setting with its current value and unit. Parsing the result
 /// reproduces the same values.
 JsonValue resolved_config_json(const Fields::Describe& describe);
-
-SHARDSIM_ALIAS(inline JsonValue resolved(const Fields::Describe& describe),
-               resolved_config_json(describe))
-SHARDSIM_ALIAS(inline std::vector<std::string> all_pointers(const Fields::Describe& describe),
-               all_setting_pointers(describe))
-SHARDSIM_ALIAS(inline std::vector<FieldRow> field_rows(const Fields::Describe& describe),
-               list_all_settings(describe))
 
 }  // namespace shardsim

@@ -64,11 +64,9 @@ enum class SettingRole : std::uint8_t {
 
 class Fields;
 
-/// A struct that declares its fields in a member describe(), or, for compatibility, in a free
-/// function `fields_of(Struct&, Fields&)`.
+/// A struct that declares its fields in a member describe().
 template <class Struct>
-concept DescribesFields = requires(Struct& s, Fields& f) { s.describe(f); } ||
-                          requires(Struct& s, Fields& f) { fields_of(s, f); };
+concept DescribesFields = requires(Struct& s, Fields& f) { s.describe(f); };
 
 /// Receives the results of cross-field validation: values that are valid individually but conflict
 /// with each other. Only the config reader reports them; other visitors ignore them.
@@ -199,11 +197,7 @@ class Fields : public Objections {
   /// `settings.check()` if it exists.
   template <DescribesFields Struct>
   void add(Struct& settings) {
-    if constexpr (requires { settings.describe(*this); }) {
-      settings.describe(*this);
-    } else {
-      fields_of(settings, *this);
-    }
+    settings.describe(*this);
     if constexpr (requires { &Struct::check; }) {
       std::as_const(settings).check(static_cast<Objections&>(*this));
     }
@@ -339,13 +333,5 @@ class Fields : public Objections {
     if (is_selected) describe(*this);
   }
 };
-
-/// Calls `settings.describe(fields)`. Kept for compatibility with programs that call this function
-/// or overload it for their own structs.
-template <class Struct>
-  requires requires(Struct& s, Fields& f) { s.describe(f); }
-void fields_of(Struct& settings, Fields& fields) {
-  settings.describe(fields);
-}
 
 }  // namespace shardsim

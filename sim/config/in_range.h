@@ -11,7 +11,6 @@
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -74,19 +73,5 @@ Parsed<T> parse_uint_in_range(const JsonValue& json_value, Range<T> range,
   }
   return {.wrong = std::move(p.wrong)};
 }
-
-template <class T>
-SHARDSIM_ALIAS(constexpr T largest_written(), max_config_value<T>())
-template <std::unsigned_integral T>
-SHARDSIM_ALIAS(Parsed<T> whole_in_range(const JsonValue& json_value, Range<T> range,
-                                        std::string_view others = {}),
-               parse_uint_in_range(json_value, range, others))
-template <class T, class Text>
-SHARDSIM_ALIAS(std::string allowed(const Range<T>& range, bool too_large, const Text& text),
-               allowed_range_text(range, too_large, text))
-template <class T, class Text>
-SHARDSIM_ALIAS(Parsed<T> in_range(const JsonValue& json_value, Parsed<T> parsed,
-                                  const Range<T>& range, const Text& text),
-               reject_if_out_of_range(json_value, parsed, range, text))
 
 }  // namespace shardsim

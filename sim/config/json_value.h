@@ -8,8 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 enum class ValueSource : std::int8_t;
@@ -96,14 +94,5 @@ std::string unescape_pointer_segment(std::string_view segment);
 /// syntax error (showing the line) and for duplicate keys. Parsing stops at a syntax error, so
 /// later duplicates are not reported.
 JsonValue parse_json(std::string_view text, const std::string& file);
-
-inline constexpr auto kMostJsonDepth SHARDSIM_ALIAS_OF(kMaxJsonDepth);
-inline constexpr auto& kind_word SHARDSIM_ALIAS_OF(json_type_name);
-SHARDSIM_ALIAS(inline std::string compact(const JsonValue& value), compact_json_text(value))
-SHARDSIM_ALIAS(inline std::string pretty(const JsonValue& value), pretty_json_text(value))
-SHARDSIM_ALIAS(inline std::string source_of(const JsonValue& value, const std::string& file),
-               value_origin_text(value, file))
-SHARDSIM_ALIAS(inline std::string as_pointer(std::string_view path), to_json_pointer(path))
-SHARDSIM_ALIAS(inline std::string pointer_step(std::string_view key), escape_pointer_segment(key))
 
 }  // namespace shardsim

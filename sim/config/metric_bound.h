@@ -5,7 +5,6 @@
 
 #include "sim/config/quantities.h"
 #include "sim/config/text.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -24,7 +23,5 @@ std::optional<MetricBound> split_metric_bound(std::string_view text);
 /// Converts a bound such as "20ms" or "0.1%" to a metric's unit (MetricName::unit). A bare number
 /// is in that unit already.
 Parsed<double> parse_bound_in_unit(const JsonValue& value, std::string_view unit);
-
-inline constexpr auto& metric_bound_in SHARDSIM_ALIAS_OF(split_metric_bound);
 
 }  // namespace shardsim

@@ -7,8 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// A term from other systems or papers (`theirs`) and its equivalent in shardsim (`ours`).
@@ -44,11 +42,5 @@ std::string did_you_mean(std::string_view word, const Range& candidates) {
   const auto found = most_similar_name(word, views);
   return found ? "; did you mean \"" + std::string(*found) + "\"?" : std::string{};
 }
-
-using OtherName SHARDSIM_ALIAS_OF(NameSynonym);
-inline constexpr auto& other_names SHARDSIM_ALIAS_OF(name_synonyms);
-SHARDSIM_ALIAS(inline std::optional<std::string_view> nearest(
-                   std::string_view word, const std::vector<std::string_view>& candidates),
-               most_similar_name(word, candidates))
 
 }  // namespace shardsim

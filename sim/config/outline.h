@@ -10,7 +10,6 @@
 
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -77,12 +76,5 @@ std::vector<std::string> top_level_field_names(const Fields::Describe& describe)
 /// The tree of settings with only the currently selected alternatives. Does not modify the
 /// described structs.
 OutlineNode build_selected_settings_tree(const Fields::Describe& describe);
-
-SHARDSIM_ALIAS(inline std::vector<std::string> top_names(const Fields::Describe& describe),
-               top_level_field_names(describe))
-SHARDSIM_ALIAS(inline OutlineNode outline_as_chosen(const Fields::Describe& describe),
-               build_selected_settings_tree(describe))
-SHARDSIM_ALIAS(inline OutlineNode outline(const Fields::Describe& describe),
-               build_settings_tree(describe))
 
 }  // namespace shardsim

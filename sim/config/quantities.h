@@ -8,7 +8,6 @@
 #include <string_view>
 
 #include "sim/config/json_value.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/error.h"
 #include "sim/engine/rate_steps.h"
@@ -131,20 +130,5 @@ JsonValue json_of(const RateSteps& r);
 std::string quantity_schema_regex(std::string_view quantity_type);
 /// Whether a quantity may be written as a number without a unit. Zero always may.
 bool allows_unitless_number(std::string_view quantity_type);
-
-inline constexpr auto& unit_meant SHARDSIM_ALIAS_OF(suggested_unit);
-inline constexpr auto& may_be_plain SHARDSIM_ALIAS_OF(allows_unitless_number);
-inline constexpr auto& kPer SHARDSIM_ALIAS_OF(kRateDenominators);
-SHARDSIM_ALIAS(inline std::optional<std::string> divided(std::uint64_t count, std::uint64_t factor),
-               exact_quotient_text(count, factor))
-SHARDSIM_ALIAS(inline Scaled scaled(const Decimal& d, std::uint64_t factor),
-               multiply_exactly(d, factor))
-SHARDSIM_ALIAS(inline double real(const Decimal& d), decimal_to_double(d))
-SHARDSIM_ALIAS(inline std::optional<PlainNumber> plain_number(const JsonValue& json_value),
-               parse_any_quantity(json_value))
-SHARDSIM_ALIAS(inline std::string text_pattern(std::string_view quantity),
-               quantity_schema_regex(quantity))
-SHARDSIM_ALIAS(inline std::optional<Decimal> take_decimal(std::string_view& text),
-               consume_leading_decimal(text))
 
 }  // namespace shardsim

@@ -3,8 +3,6 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 // These format numbers with three significant digits for display. NaN becomes "-" and infinity
@@ -22,8 +20,5 @@ std::string readable_size(double bytes, SizeUnits units);
 std::string readable_percent(double ratio);    ///< "12.4%", "0.031%"
 std::string readable_ratio(double ratio);      ///< "1.27", "0.0910"
 std::string readable_seconds(double seconds);  ///< "0.4s", "12s", "3m 20s", "1h 05m"
-
-SHARDSIM_ALIAS(inline std::string with_commas(double value, double step),
-               format_with_thousands_separators(value, step))
 
 }  // namespace shardsim

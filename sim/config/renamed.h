@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/config/json_value.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -44,8 +43,5 @@ void apply_stored_spellings(JsonValue& resolved_config);
 /// Moves each value set under a deprecated name to the current name. Throws UsageError if the
 /// config sets both.
 void apply_setting_renames(JsonValue& config, const std::string& file);
-
-inline constexpr auto& with_present_name SHARDSIM_ALIAS_OF(replace_deprecated_name);
-inline constexpr auto& use_present_names SHARDSIM_ALIAS_OF(apply_setting_renames);
 
 }  // namespace shardsim

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/config/explain.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -28,12 +27,6 @@ class SettingHints {
   /// "zipf" can be added.
   void expand_shorthand_settings(JsonValue& config, std::string_view pointer) const;
 
-  SHARDSIM_ALIAS(std::string to(std::string_view pointer) const, hint_for_unknown_key(pointer))
-  SHARDSIM_ALIAS(std::string for_value(std::string_view pointer, const JsonValue& value) const,
-                 hint_for_unexpected_scalar(pointer, value))
-  SHARDSIM_ALIAS(void write_out(JsonValue& config, std::string_view pointer) const,
-                 expand_shorthand_settings(config, pointer))
-
  private:
   const FieldRow* find_setting_row(std::string_view pointer) const;
   /// The names of the settings directly below `pointer` that accept the value.
@@ -43,7 +36,5 @@ class SettingHints {
   std::vector<FieldRow> rows_;
   std::vector<std::string> pointers_;
 };
-
-using Signposts SHARDSIM_ALIAS_OF(SettingHints);
 
 }  // namespace shardsim

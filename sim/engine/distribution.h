@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 
@@ -74,11 +73,6 @@ class Distribution {
   /// Exact except for more than four uniform, lognormal, Pareto or Weibull terms; distribution.cpp
   /// states the error.
   double draw_sum(std::uint64_t draw_count, std::uint64_t random_bits) const;
-
-  static constexpr double kMostCv SHARDSIM_ALIAS_OF(kMaxCv);
-  static constexpr double kLeastShape SHARDSIM_ALIAS_OF(kMinShape);
-  SHARDSIM_ALIAS(double first() const, first_parameter())
-  SHARDSIM_ALIAS(double second() const, second_parameter())
 
  private:
   Distribution(Kind kind, double a, double b);
@@ -155,8 +149,5 @@ class Sizes {
  private:
   Distribution distribution_;
 };
-
-SHARDSIM_ALIAS(constexpr std::int64_t rounded_at_most(double v, std::int64_t cap),
-               round_capped(v, cap))
 
 }  // namespace shardsim

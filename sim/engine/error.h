@@ -11,8 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// A diagnostic (error, warning or note) about a config, a command-line option or a file. Code
@@ -39,23 +37,7 @@ struct Problem {
   std::string problem_and_fix_text() const;
   /// Formats "file:line: /setting: problem; suggested fix", omitting empty parts.
   std::string text() const;
-  // NOLINTNEXTLINE(google-explicit-constructor): released programs expect a string
-  operator std::string() const { return text(); }
   auto operator<=>(const Problem&) const = default;
-
-  // Compatibility: released programs use a Problem as a string.
-  bool empty() const { return text().empty(); }
-  template <class Traits>
-  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
-                                                      const Problem& p) {
-    return out << p.text();
-  }
-  friend std::string operator+(std::string left, const Problem& p) { return left += p.text(); }
-  friend std::string operator+(const Problem& p, std::string_view right) {
-    return p.text() += right;
-  }
-
-  SHARDSIM_ALIAS(std::string sentence() const, problem_and_fix_text())
 };
 
 /// Parses a validation error of a system or study, which their interfaces return as a string of the
@@ -99,13 +81,6 @@ class RunError : public std::runtime_error {
  private:
   Problem problem_;
 };
-
-SHARDSIM_ALIAS(inline Problem problem_of_objection(std::string_view text),
-               parse_validation_error(text))
-SHARDSIM_ALIAS(inline std::vector<Problem> each_once(const std::vector<Problem>& p),
-               unique_problems(p))
-SHARDSIM_ALIAS(inline std::vector<std::string> texts_of(const std::vector<Problem>& problems),
-               problem_messages(problems))
 
 }  // namespace shardsim
 

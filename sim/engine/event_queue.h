@@ -7,7 +7,6 @@
 #include <span>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/units.h"
 
@@ -70,9 +69,6 @@ class EventQueue {
       push_far_future_event(e);
     }
   }
-
-  SHARDSIM_ALIAS(std::span<const Event> first(), earliest_events())
-  SHARDSIM_ALIAS(void drop_first(), pop_earliest())
 
  private:
   static constexpr std::uint32_t kNone = 0xffffffffu;

@@ -7,7 +7,6 @@
 #include <memory>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/poison.h"
 
 namespace shardsim {
@@ -64,11 +63,6 @@ class FramePool {
 
   std::size_t blocks_in_use() const { return in_use_; }
   std::size_t reserved_bytes() const { return reserved_; }
-
-  SHARDSIM_ALIAS(std::size_t in_use() const, blocks_in_use())
-  SHARDSIM_ALIAS(void destroy_roots(), destroy_detached_processes())
-  SHARDSIM_ALIAS(static void mark_root(std::coroutine_handle<> frame) noexcept,
-                 mark_as_root_coroutine(frame))
 
  private:
   // 16 bytes before each block keep the payload aligned.

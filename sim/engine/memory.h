@@ -5,8 +5,6 @@
 #include <new>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// Allocates memory for large, randomly accessed tables. The TLB holds only a few thousand pages,
@@ -71,10 +69,5 @@ inline void prefetch_coroutine_frame(const void* frame) {
   constexpr std::size_t kLines = 5;  // measured with 3 to 10 lines: more than 5 did not help
   prefetch_lines(frame, kLines);
 }
-
-SHARDSIM_ALIAS(inline void reuse_memory(), disable_malloc_trimming())
-template <class Table>
-SHARDSIM_ALIAS(void prefetch_end(const Table& table), prefetch_next_append_slot(table))
-SHARDSIM_ALIAS(inline void prefetch_frame(const void* frame), prefetch_coroutine_frame(frame))
 
 }  // namespace shardsim

@@ -6,8 +6,6 @@
 #include <cstdint>
 #include <limits>
 
-#include "sim/engine/alias.h"
-
 /// Logarithm and exponential that are bit-identical on every machine. libm's results differ between
 /// processors in the last bit, which changes the drawn key rank with 1e9 keys. These functions use
 /// plain double arithmetic without FMA, are accurate to 2 ULP, and take about 10 ns.
@@ -106,8 +104,5 @@ constexpr double integer_power(double base, std::uint64_t exponent) {
   }
   return result;
 }
-
-SHARDSIM_ALIAS(inline double log1p_over(double t), log1p_divided_by_argument(t))
-SHARDSIM_ALIAS(inline double expm1_over(double t), expm1_divided_by_argument(t))
 
 }  // namespace shardsim::portable

@@ -7,7 +7,6 @@
 #include <optional>
 #include <utility>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/frame_pool.h"
 #include "sim/engine/memory.h"
@@ -42,10 +41,6 @@ struct Pooled {
   }
   static void operator delete(void* memory) noexcept { FramePool::release(memory); }
 };
-
-template <class First, class... Rest>
-SHARDSIM_ALIAS(FramePool& pool_of(First& first, Rest&... rest),
-               frame_pool_of_coroutine_arguments(first, rest...))
 
 }  // namespace frames
 

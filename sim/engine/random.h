@@ -4,7 +4,6 @@
 #include <cmath>
 #include <cstdint>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/portable_math.h"
 
 namespace shardsim {
@@ -177,10 +176,5 @@ class DrawBitGenerator {
   std::uint64_t seed_;
   std::uint64_t drawn_{};
 };
-
-using NumbersOfDraw SHARDSIM_ALIAS_OF(DrawBitGenerator);
-SHARDSIM_ALIAS(inline double unit(std::uint64_t bits), uniform_unit_interval(bits))
-SHARDSIM_ALIAS(inline std::uint64_t below(std::uint64_t bits, std::uint64_t n),
-               uniform_int_below(bits, n))
 
 }  // namespace shardsim

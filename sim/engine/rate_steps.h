@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -21,8 +20,6 @@ struct RateSteps {
   std::vector<RateStep> steps{};
   std::string file{};
   bool has_schedule() const { return !steps.empty() || !file.empty(); }
-
-  SHARDSIM_ALIAS(bool any() const, has_schedule())
 };
 
 /// Returns an error message if the steps are invalid, else an empty string.
@@ -30,8 +27,5 @@ std::string validate_rate_steps(const std::vector<RateStep>& steps);
 
 /// The mean rate over [0, run_duration). Requires steps that pass validate_rate_steps().
 Rate mean_rate(const std::vector<RateStep>& steps, Duration run_duration);
-
-SHARDSIM_ALIAS(inline std::string objection_to(const std::vector<RateStep>& s),
-               validate_rate_steps(s))
 
 }  // namespace shardsim

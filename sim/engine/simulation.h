@@ -6,7 +6,6 @@
 #include <span>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/frame_pool.h"
 #include "sim/engine/units.h"
@@ -31,11 +30,6 @@ struct ChainedAction : Action {
   const ChainedAction* next{};
 };
 
-/// For released programs: an Action whose `next` is ignored.
-struct Relay : Action {
-  const Action* next{};
-};
-
 /// A pending timeout: an intrusive node of a TimeoutList. It unlinks itself on destruction, and
 /// canceling is O(1).
 class Timeout {
@@ -51,8 +45,6 @@ class Timeout {
     previous_ = nullptr;
   }
   bool is_pending() const { return previous_ != nullptr; }
-
-  SHARDSIM_ALIAS(bool waiting() const, is_pending())
 
  private:
   friend class TimeoutList;
@@ -156,14 +148,6 @@ class Simulation {
   Delay delay(Duration duration) { return {*this, now_ + duration}; }
   /// Suspends until `wake_up_time`, which must not be in the past.
   Delay until(Time wake_up_time) { return {*this, wake_up_time}; }
-
-  SHARDSIM_ALIAS(bool ending() const, is_shutting_down())
-  SHARDSIM_ALIAS(std::uint64_t take_sequence(), reserve_sequence_number())
-  SHARDSIM_ALIAS(std::uint64_t events() const, executed_event_count())
-  SHARDSIM_ALIAS(std::size_t pending() const, pending_event_count())
-  SHARDSIM_ALIAS(FramePool& frames(), coroutine_frame_pool())
-  SHARDSIM_ALIAS(TimeoutList& timeouts(Duration duration), timeout_list_for(duration))
-  SHARDSIM_ALIAS(std::uint64_t current_sequence() const, running_event_sequence_number())
 
  private:
   // These tags are in the lowest bits of Event::payload, and say what it points to.

@@ -3,8 +3,6 @@
 #include <cstddef>
 #include <functional>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// The number of threads to use: `requested`, capped at four per core, because more would only cost
@@ -20,13 +18,5 @@ void run_on_threads(std::size_t threads, const std::function<void(std::size_t)>&
 /// waits for all.
 void run_tasks_in_parallel(std::size_t task_count, std::size_t max_threads,
                            const std::function<void(std::size_t)>& work);
-
-SHARDSIM_ALIAS(inline std::size_t useful_threads(std::size_t n), effective_thread_count(n))
-SHARDSIM_ALIAS(inline void on_threads(std::size_t threads,
-                                      const std::function<void(std::size_t)>& work),
-               run_on_threads(threads, work))
-SHARDSIM_ALIAS(inline void in_parallel(std::size_t tasks, std::size_t jobs,
-                                       const std::function<void(std::size_t)>& work),
-               run_tasks_in_parallel(tasks, jobs, work))
 
 }  // namespace shardsim

@@ -6,8 +6,6 @@
 #include <cstdint>
 #include <functional>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// The clock of virtual time. It has no `now()`: ask the Simulation for the time.
@@ -81,8 +79,6 @@ constexpr Duration transmission_time(Bytes size, Bandwidth b) {
   return Duration{
       static_cast<std::int64_t>(static_cast<double>(size.count) * 8e9 / b.bits_per_second)};
 }
-
-SHARDSIM_ALIAS(constexpr Duration transmission(Bytes size, Bandwidth b), transmission_time(size, b))
 
 }  // namespace shardsim
 

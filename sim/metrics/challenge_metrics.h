@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "sim/cluster/join_relief.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/design_checks.h"
@@ -115,11 +114,5 @@ struct ChallengeOutcome {
 
 /// Reads a result's `metrics`; nullopt if the run had no challenge.
 std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_json& metrics);
-
-using ChallengeBound SHARDSIM_ALIAS_OF(MeasuredBound);
-using ChallengeFailure SHARDSIM_ALIAS_OF(DesignCheck);
-inline constexpr double kMaxChallengeErrors SHARDSIM_ALIAS_OF(kUsualFailures);
-SHARDSIM_ALIAS(inline std::string_view challenge_failure_name(DesignCheck check),
-               design_check_name(check))
 
 }  // namespace shardsim

@@ -2,7 +2,6 @@
 
 #include <span>
 
-#include "sim/engine/alias.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/node_loads.h"
@@ -72,14 +71,5 @@ Popularity key_popularity_of(const MetricsInput& input);
 // The functions below each describe one part of the `replication` object.
 void describe_consistency(const SystemReport& system, MetricSink& sink);
 void describe_repairs(const RepairReport& repairs, MetricSink& sink);
-
-using OperationWords SHARDSIM_ALIAS_OF(OperationLabels);
-SHARDSIM_ALIAS(inline KaplanMeier latencies(const OperationRecord& record, Time end),
-               latency_distribution_of(record, end))
-SHARDSIM_ALIAS(inline OperationRecord all_operations(const Recorder& recorder),
-               merged_operation_record(recorder))
-SHARDSIM_ALIAS(inline double sending_s(const Recorder& recorder),
-               measured_sending_duration_s(recorder))
-SHARDSIM_ALIAS(inline Popularity popularity_of(const MetricsInput& input), key_popularity_of(input))
 
 }  // namespace shardsim

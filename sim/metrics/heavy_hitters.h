@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -35,11 +34,6 @@ class HeavyHitters {
   std::vector<Hitter> most_frequent_keys(std::size_t key_count) const;
   /// As most_frequent_keys(k), but reuses the storage of `into` to avoid allocation.
   void most_frequent_keys(std::size_t key_count, std::vector<Hitter>& into) const;
-
-  SHARDSIM_ALIAS(std::vector<Hitter> top(std::size_t k) const, most_frequent_keys(k))
-  SHARDSIM_ALIAS(void top(std::size_t k, std::vector<Hitter>& into) const,
-                 most_frequent_keys(k, into))
-  SHARDSIM_ALIAS(std::uint64_t total() const, total_count())
 
  private:
   using Index = std::uint32_t;

@@ -7,7 +7,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -82,17 +81,5 @@ RandomHashImbalance random_hash_imbalance(const Popularity& popularity,
 
 /// A uniform popularity distribution over `keys` keys.
 Popularity uniform_key_popularity(double keys);
-
-using CopyRules SHARDSIM_ALIAS_OF(ReplicaConstraints);
-using CopiesInPlaces SHARDSIM_ALIAS_OF(ReplicasPerDomain);
-inline constexpr auto& copies_in_places SHARDSIM_ALIAS_OF(replicas_per_domain);
-inline constexpr auto& best_max_over_mean SHARDSIM_ALIAS_OF(imbalance_lower_bound);
-SHARDSIM_ALIAS(inline RandomHashImbalance chance_max_over_mean(
-                   const Popularity& popularity, std::span<const double> weights,
-                   const ReplicaConstraints& rules, std::uint64_t seed,
-                   std::span<const double> capacities = {}),
-               random_hash_imbalance(popularity, weights, rules, seed, capacities))
-inline constexpr auto& even_popularity SHARDSIM_ALIAS_OF(uniform_key_popularity);
-using Chance SHARDSIM_ALIAS_OF(RandomHashImbalance);
 
 }  // namespace shardsim

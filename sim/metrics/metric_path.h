@@ -8,8 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// The name of the error rate, a derived metric that results do not store. Users may give its
@@ -53,15 +51,5 @@ struct Difference {
 };
 std::optional<Difference> first_difference(std::string_view old_metrics_json,
                                            std::string_view new_metrics_json);
-
-inline constexpr auto& metric_named_by SHARDSIM_ALIAS_OF(metric_matches_pattern);
-SHARDSIM_ALIAS(inline std::vector<std::string> pointer_steps(std::string_view pointer),
-               split_json_pointer(pointer))
-SHARDSIM_ALIAS(inline Numbers numbers_of(std::string_view metrics,
-                                         std::span<const std::string> also = {}),
-               parse_numeric_metrics(metrics, also))
-SHARDSIM_ALIAS(inline Numbers metric_numbers(const nlohmann::ordered_json& metrics,
-                                             std::span<const std::string> extra_pointers = {}),
-               numeric_metrics_by_pointer(metrics, extra_pointers))
 
 }  // namespace shardsim

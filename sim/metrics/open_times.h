@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/histogram.h"
 #include "sim/metrics/metric_sink.h"
@@ -32,8 +31,6 @@ class InFlightStarts {
   /// The ages of the in-flight work at `now`, ascending. Ages are rounded down by at most a
   /// thousandth of the run length; work whose age rounds to zero is omitted.
   std::vector<Age> in_flight_ages(Time now) const;
-
-  SHARDSIM_ALIAS(std::vector<Age> ages(Time now) const, in_flight_ages(now))
 
  private:
   static constexpr std::size_t kSpans = 2048;
@@ -78,9 +75,6 @@ class KaplanMeier {
   /// The mean duration in nanoseconds; valid only if max_duration() is finite.
   double mean_ns() const;
 
-  SHARDSIM_ALIAS(double never() const, never_completed_fraction())
-  SHARDSIM_ALIAS(std::optional<Duration> longest() const, max_duration())
-
  private:
   struct Step {
     std::size_t bucket{};   ///< index in latency_buckets
@@ -113,9 +107,6 @@ class Lag {
   /// The lag distribution at `now`, with in-flight work censored.
   KaplanMeier distribution_at(Time now) const { return {ended_, open_.in_flight_ages(now)}; }
 
-  SHARDSIM_ALIAS(KaplanMeier at(Time now) const, distribution_at(now))
-  SHARDSIM_ALIAS(const Histogram& ended() const, completed_lag_histogram())
-
  private:
   Histogram ended_;
   InFlightStarts open_;
@@ -133,7 +124,5 @@ void describe_lag(std::string_view metric_name, const KaplanMeier& lag,
 void describe_lag(std::string_view metric_name, const Histogram& lag, std::string_view description,
                   MetricSink& sink, std::string_view completion_label = {},
                   std::string_view background_label = {});
-
-using OpenTimes SHARDSIM_ALIAS_OF(InFlightStarts);
 
 }  // namespace shardsim

@@ -11,7 +11,6 @@
 #include "sim/cluster/clients.h"
 #include "sim/cluster/counters.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/heavy_hitters.h"
 #include "sim/metrics/histogram.h"
@@ -55,13 +54,6 @@ class Heatmap {
   void extrapolate(const SimulatedPartOf& simulated_share_between);
   /// Merges columns in pairs, so that each spans twice the time.
   void merge_column_pairs();
-
-  SHARDSIM_ALIAS(void complete(const SimulatedPartOf& simulated_part_of),
-                 extrapolate(simulated_part_of))
-  SHARDSIM_ALIAS(void halve(), merge_column_pairs())
-  SHARDSIM_ALIAS(Duration width() const, column_duration())
-  SHARDSIM_ALIAS(std::size_t rows() const, row_count())
-  SHARDSIM_ALIAS(std::size_t columns() const, column_count())
 
  private:
   void select_column_for_time(Time t);
@@ -265,32 +257,6 @@ class Recorder final : public RequestLog {
   LatencyAroundRebalance p99_around_rebalance(OperationId operation, Time begun, Time ended,
                                               Time quiet_until = kNever) const;
 
-  SHARDSIM_ALIAS(void stand_for(Sample all, const SimulatedPartOf& simulated_part_of),
-                 install_extrapolated_totals(std::move(all), simulated_part_of))
-  SHARDSIM_ALIAS(void touched(PartitionId partition), count_partition_request(partition))
-  SHARDSIM_ALIAS(void count_rank(std::uint64_t rank), count_request_by_key_rank(rank))
-  SHARDSIM_ALIAS(const HeavyHitters& hitters() const, hot_key_sketch())
-  SHARDSIM_ALIAS(double mean_in_system() const, mean_requests_in_system())
-  SHARDSIM_ALIAS(double member_s(NodeId id) const, node_membership_s(id))
-  SHARDSIM_ALIAS(double capacity_s(NodeId id) const, available_core_seconds(id))
-  SHARDSIM_ALIAS(double over_capacity_s(NodeId id) const, cpu_saturated_s(id))
-  SHARDSIM_ALIAS(LatencyAroundRebalance p99_around(OperationId operation, Time begun, Time ended)
-                     const,
-                 p99_around_rebalance(operation, begun, ended))
-  SHARDSIM_ALIAS(std::span<const std::uint64_t> partitions() const, requests_by_partition())
-  SHARDSIM_ALIAS(const Ranks& ranks() const, top_key_request_counts())
-  SHARDSIM_ALIAS(Duration window() const, measurement_duration())
-  SHARDSIM_ALIAS(std::size_t operations() const, operation_count())
-  SHARDSIM_ALIAS(std::size_t nodes() const, node_count())
-  SHARDSIM_ALIAS(void tick(Time now, std::span<const NodeCounters> nodes),
-                 poll_node_counters(now, nodes))
-  SHARDSIM_ALIAS(Sample take_sample(Time now), end_sample_and_take_counts(now))
-  SHARDSIM_ALIAS(Time next_tick(Time now) const, next_counter_poll_time(now))
-  SHARDSIM_ALIAS(void prolong_sample(Time new_end), extend_current_sample(new_end))
-  SHARDSIM_ALIAS(Time end() const, run_end_time())
-  SHARDSIM_ALIAS(void finish(Time end, std::span<const NodeCounters> nodes),
-                 finish_recording(end, nodes))
-
  private:
   struct WatchedNode {
     RecordedNode node{};
@@ -340,7 +306,5 @@ class Recorder final : public RequestLog {
   WaitSampler wait_sampler_;
   std::vector<SampledRequest> sampled_requests_;
 };
-
-using AroundMove SHARDSIM_ALIAS_OF(LatencyAroundRebalance);
 
 }  // namespace shardsim

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/config/renamed.h"
-#include "sim/engine/alias.h"
 #include "sim/metrics/metric_path.h"
 
 namespace shardsim {
@@ -18,8 +17,5 @@ std::string current_metric_name(std::string pointer);
 
 /// Maps the metrics of a result file from any shardsim version to their current names.
 Numbers with_current_metric_names(Numbers numbers);
-
-inline constexpr auto& present_metric SHARDSIM_ALIAS_OF(current_metric_name);
-inline constexpr auto& with_present_names SHARDSIM_ALIAS_OF(with_current_metric_names);
 
 }  // namespace shardsim

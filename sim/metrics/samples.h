@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/metrics/recorder.h"
 
 namespace shardsim {
@@ -66,16 +65,6 @@ class Samples {
   std::optional<double> failure_count_relative_error(Operations operation_range) const;
   /// The relative sampling error of the nodes' busy time.
   std::optional<double> busy_time_relative_error() const;
-
-  using Look SHARDSIM_ALIAS_OF(Snapshot);
-  using Chance SHARDSIM_ALIAS_OF(ErrorScope);
-  SHARDSIM_ALIAS(Operations every() const, all_operation_indexes())
-  SHARDSIM_ALIAS(std::optional<double> busy_error() const, busy_time_relative_error())
-  SHARDSIM_ALIAS(std::optional<double> failures_error(Operations of) const,
-                 failure_count_relative_error(of))
-  SHARDSIM_ALIAS(const Recorder::Sample& all() const, weighted_sum_of_samples())
-  SHARDSIM_ALIAS(std::uint64_t requests() const, unweighted_request_count())
-  SHARDSIM_ALIAS(static Counts counts_of(const OperationRecord& record), request_counts_of(record))
 
  private:
   struct WeightedSample {

@@ -8,7 +8,6 @@
 
 #include "sim/cluster/counters.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/histogram.h"
 
@@ -104,27 +103,6 @@ class Timeline {
   Bytes moved_data(std::size_t row) const { return utilizations_[row].moved; }
   /// The hit ratio of the front caches; nullopt if they had no reads in this row.
   std::optional<double> hit_ratio(std::size_t row) const;
-
-  SHARDSIM_ALIAS(void complete(const SimulatedPartOf& simulated_part_of),
-                 extrapolate(simulated_part_of))
-  SHARDSIM_ALIAS(void still_open(OperationId operation, Time start, Duration age,
-                                 std::uint64_t requests),
-                 record_unfinished_requests(operation, start, age, requests))
-  SHARDSIM_ALIAS(void utilisation(Time from, Time to, double largest, double mean),
-                 record_utilization(from, to, largest, mean))
-  SHARDSIM_ALIAS(std::optional<double> largest_utilisation(std::size_t row) const,
-                 max_node_utilization(row))
-  SHARDSIM_ALIAS(Time next_boundary(Time now) const, next_interval_boundary(now))
-  SHARDSIM_ALIAS(void offered(OperationId operation, Time intended_start),
-                 record_offered(operation, intended_start))
-  SHARDSIM_ALIAS(void completed(OperationId operation, Time end, std::size_t bucket),
-                 record_completed(operation, end, bucket))
-  SHARDSIM_ALIAS(void failed(OperationId operation, Time end), record_failed(operation, end))
-  SHARDSIM_ALIAS(std::size_t operations() const, operation_count())
-  SHARDSIM_ALIAS(std::optional<double> mean_utilisation(std::size_t row) const,
-                 mean_node_utilization(row))
-  SHARDSIM_ALIAS(std::size_t rows() const, interval_count())
-  SHARDSIM_ALIAS(Duration interval() const, interval_duration())
 
  private:
   static constexpr std::size_t kMerged = 8;

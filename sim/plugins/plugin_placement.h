@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 #include "sim/plugins/plugin.h"
 
 namespace shardsim {
@@ -24,8 +23,6 @@ class PluginPlacementStrategy {
   /// epoch and the cause.
   std::vector<ReplicaSet> request_replica_sets(const PlacementInput& input,
                                                std::uint32_t partitions);
-
-  SHARDSIM_ALIAS(const PlacementStrategy& entry() const, registry_entry())
 
  private:
   Plugin plugin_;

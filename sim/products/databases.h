@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/products/contention.h"
 
@@ -108,13 +107,5 @@ std::span<const NamedCost> service_times_of(const Database& database);
 
 /// The database's write-ahead log timings; null if they have not been measured.
 const LogCosts* write_ahead_log_timings_of(const Database& database);
-
-SHARDSIM_ALIAS(inline std::size_t database_named(std::string_view name),
-               database_preset_index(name))
-SHARDSIM_ALIAS(inline std::span<const Database> databases(), database_presets())
-SHARDSIM_ALIAS(inline std::span<const NamedCost> costs_of(const Database& database),
-               service_times_of(database))
-SHARDSIM_ALIAS(inline const LogCosts* log_costs_of(const Database& database),
-               write_ahead_log_timings_of(database))
 
 }  // namespace shardsim

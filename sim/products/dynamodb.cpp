@@ -10,15 +10,12 @@ namespace {
 
 constexpr FactCondition kDynamoSplitsKeys{
     "with a sort key and no local index",
-    [](const KeyTraits& keys) { return keys.has_sort_key && !keys.has_local_index; }, "",
-    FactScope::with_sort_key};
+    [](const KeyTraits& keys) { return keys.has_sort_key && !keys.has_local_index; }};
 constexpr FactCondition kDynamoKeepsKeysWhole{
     "without a sort key, or with a local index",
-    [](const KeyTraits& keys) { return !kDynamoSplitsKeys.holds(keys); }, "",
-    FactScope::without_sort_key};
+    [](const KeyTraits& keys) { return !kDynamoSplitsKeys.holds(keys); }};
 constexpr FactCondition kDynamoLocalIndex{
-    "with a local index", [](const KeyTraits& keys) { return keys.has_local_index; }, "",
-    FactScope::with_local_index};
+    "with a local index", [](const KeyTraits& keys) { return keys.has_local_index; }};
 constexpr FactCondition kDynamoConsistentReads{
     "with strongly consistent reads",
     [](const KeyTraits& keys) { return keys.has_consistent_reads; }};

@@ -15,11 +15,9 @@ constexpr std::string_view kMongoBatch =
     "Measured: MongoDB 8.3, one client and rows of 400 bytes, minus the cost of their bytes.";
 
 constexpr FactCondition kMongoCompoundKey{"with a sort key",
-                                          [](const KeyTraits& keys) { return keys.has_sort_key; },
-                                          "", FactScope::with_sort_key};
+                                          [](const KeyTraits& keys) { return keys.has_sort_key; }};
 constexpr FactCondition kMongoPlainKey{"without a sort key",
-                                       [](const KeyTraits& keys) { return !keys.has_sort_key; }, "",
-                                       FactScope::without_sort_key};
+                                       [](const KeyTraits& keys) { return !keys.has_sort_key; }};
 constexpr std::string_view kMeasuredMongos = "Measured on mongos; see docs/reality.md.";
 constexpr auto kMongoFacts = fact_table({
     {kProductDatabase, R"("mongodb")", kOwnServiceTimes},

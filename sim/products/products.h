@@ -21,20 +21,14 @@ struct KeyTraits {
   bool has_challenge{};         ///< whether it is a cell of a design problem
 };
 
-/// A coarse class of FactCondition, for programs that list a product's facts.
-enum class FactScope : std::uint8_t { always, with_sort_key, without_sort_key, with_local_index };
-
 /// The configs to which a ProductFact applies; by default all.
 struct FactCondition {
   std::string_view text{};  ///< for `explain`: "with a sort key"
   bool (*holds)(const KeyTraits&){};
   /// The JSON pointer of an alternative setting. A config that sets it does not get the fact.
   std::string_view unless_set{};
-  FactScope scope{FactScope::always};
   /// Whether a config that would be refused with the fact runs without it. An omission must say so.
   bool is_optional{};
-
-  constexpr operator FactScope() const { return scope; }  ///< for released ProductFact initializers
 };
 
 /// The sizes of a config, for a FactFormula.
@@ -48,22 +42,13 @@ struct ClusterSizes {
 struct FactFormula {
   std::string_view text{};  ///< for `explain`: "a majority of the replicas"
   std::uint64_t (*compute)(const ClusterSizes&){};
-
-  constexpr operator std::string_view() const { return text; }  ///< for released initializers
 };
 
 /// The default that a product gives to one setting.
 struct ProductFact {
-  // The texts of three formulas.
-  static constexpr std::string_view kMajority = "a majority of the replicas";
-  static constexpr std::string_view kFourShards = "4 shards";
-  static constexpr std::string_view kTenReplicasPerCore =
-      "the power of two with at least 10 replicas per core";
-
   std::string_view setting;  ///< JSON pointer; "*" stands for each existing element or member
   std::string_view value;    ///< JSON text, or the text of `formula`
   std::string_view source;   ///< where the product documents it, or why it is assumed
-  FactScope scope{FactScope::always};  ///< that of `condition`
   FactCondition condition{};
   FactFormula formula{};  ///< computes the value, if it is no constant
 };

@@ -17,10 +17,10 @@ namespace shardsim::product_facts {
 struct FactRow {
   constexpr FactRow(std::string_view pointer, std::string_view json, std::string_view source,
                     FactCondition when = {})
-      : fact{pointer, json, source, when.scope, when, {}} {}
+      : fact{pointer, json, source, when, {}} {}
   constexpr FactRow(std::string_view pointer, FactFormula count, std::string_view source,
                     FactCondition when = {})
-      : fact{pointer, count.text, source, when.scope, when, count} {}
+      : fact{pointer, count.text, source, when, count} {}
   ProductFact fact;
 };
 
@@ -71,17 +71,16 @@ inline constexpr std::string_view kKindOfEachIndex = "/table/indexes/*/kind";
 inline constexpr std::string_view kKindOfEachPlannedIndex = "/table/plan/*/indexes/*/kind";
 
 inline constexpr FactFormula kFourShards{
-    ProductFact::kFourShards,
-    [](const ClusterSizes& sizes) -> std::uint64_t { return 4 * sizes.replicas; }};
+    "4 shards", [](const ClusterSizes& sizes) -> std::uint64_t { return 4 * sizes.replicas; }};
 
 inline constexpr std::string_view kAssumedQuorum =
     "Assumed: consistency level QUORUM. Some drivers default to LOCAL_ONE; see "
     "/store/replication/consistency.";
 inline constexpr FactFormula kMajorityOfReplicas{
-    ProductFact::kMajority,
+    "a majority of the replicas",
     [](const ClusterSizes& sizes) -> std::uint64_t { return sizes.replicas / 2 + 1; }};
 inline constexpr FactFormula kTenReplicasPerCore{
-    ProductFact::kTenReplicasPerCore, [](const ClusterSizes& sizes) {
+    "the power of two with at least 10 replicas per core", [](const ClusterSizes& sizes) {
       constexpr std::uint64_t kMaxPartitions = 1u << 24;
       return std::min(std::bit_ceil(10 * sizes.nodes * sizes.cores_per_node / sizes.replicas),
                       kMaxPartitions);

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/engine/alias.h"
 #include "sim/records/input_file.h"
 
 namespace shardsim {
@@ -17,10 +16,5 @@ bool is_compressed(std::string_view head);
 /// truncated, or if anything but zero padding follows the last gzip member.
 std::unique_ptr<ByteSource> make_decompressor(std::unique_ptr<ByteSource> source,
                                               std::string_view head, const std::string& name);
-
-SHARDSIM_ALIAS(inline std::unique_ptr<ByteSource> decompressed(std::unique_ptr<ByteSource> source,
-                                                               std::string_view head,
-                                                               const std::string& name),
-               make_decompressor(std::move(source), head, name))
 
 }  // namespace shardsim

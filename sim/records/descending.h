@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -40,9 +39,5 @@ LargeVector<std::uint32_t> indexes_by_descending_key(std::size_t count, const Ke
   }
   return order;
 }
-
-template <class KeyOf>
-SHARDSIM_ALIAS(LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key),
-               indexes_by_descending_key(count, key))
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/table_preview.h"
@@ -43,11 +42,6 @@ class EdgeReader {
   /// The detected encoding and columns and the skipped data, for display; empty for a plain edge
   /// list.
   std::string describe_detected_format() const;
-
-  SHARDSIM_ALIAS(static bool has_users(const TablePreview& preview, bool follows),
-                 has_user_columns(preview, follows))
-  SHARDSIM_ALIAS(std::string how_read() const, describe_detected_format())
-  SHARDSIM_ALIAS(std::size_t line_size() const, last_line_bytes())
 
  private:
   void detect_user_columns(bool followee_comes_first);

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/rate_steps.h"
 #include "sim/records/column_roles.h"
@@ -177,8 +176,5 @@ struct FileProfile {
   std::string time_unit{};  ///< as requested
   std::string warning{};    ///< empty unless the file has other readings
 };
-
-using FileFacts SHARDSIM_ALIAS_OF(FileProfile);
-using FileQuestion SHARDSIM_ALIAS_OF(ProfileRequest);
 
 }  // namespace shardsim

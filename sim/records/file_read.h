@@ -3,8 +3,6 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// A one-line summary of how an input file was parsed, for display: its name, separator, row count
@@ -31,12 +29,5 @@ std::string file_read_summary(const std::string& file, const Parts&... parts) {
   (add(parts), ...);
   return line;
 }
-
-template <class... Parts>
-SHARDSIM_ALIAS(std::string line_of(const std::string& file, const Parts&... parts),
-               file_read_summary(file, parts...))
-SHARDSIM_ALIAS(inline std::string with_commas(std::uint64_t number), format_with_commas(number))
-SHARDSIM_ALIAS(inline std::string counted(std::uint64_t number, const std::string& thing),
-               format_count_with_noun(number, thing))
 
 }  // namespace shardsim

@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// An open file descriptor, which the destructor closes.
@@ -59,8 +57,6 @@ class InputFile {
   /// The share of the file's bytes that have been read, from 0 to 1.
   double fraction_read() const;
 
-  SHARDSIM_ALIAS(std::uint64_t plain_size() const, uncompressed_size())
-
  private:
   std::string name_;
   std::uint64_t size_{};
@@ -78,11 +74,5 @@ bool is_file_missing(const std::string& path);
 /// The XXH64 hash of a file's bytes as they are on disk, in 16 hexadecimal digits. Throws
 /// UsageError where the file can't be read; the message calls the file `name`.
 std::string hash_of_file(const std::string& path, const std::string& name);
-
-inline constexpr auto& nameless_file SHARDSIM_ALIAS_OF(anonymous_temp_file);
-using ByteReader SHARDSIM_ALIAS_OF(InputFile);
-SHARDSIM_ALIAS(inline std::string path_from(const std::string& folder, const std::string& file),
-               resolve_data_file_path(folder, file))
-SHARDSIM_ALIAS(inline bool is_missing(const std::string& path), is_file_missing(path))
 
 }  // namespace shardsim

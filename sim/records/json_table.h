@@ -9,8 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// Converts JSON Lines or a JSON array of objects into CSV with a header, so that every table
@@ -41,11 +39,6 @@ class JsonTable {
   std::size_t read(char* to, std::size_t room);
   /// "JSON", with the wrapping member and the first member that came too late to be a column.
   std::string describe_format() const;
-
-  SHARDSIM_ALIAS(static bool may_be(std::string_view begin), looks_like_json(begin))
-  SHARDSIM_ALIAS(static std::unique_ptr<JsonTable> of(std::string_view begin,
-                                                      const std::string& name, Source more),
-                 try_create(begin, name, std::move(more)))
 
  private:
   enum class Found : std::uint8_t { object, malformed, end };

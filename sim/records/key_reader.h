@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/column_roles.h"
 #include "sim/records/file_format.h"
 #include "sim/records/line_reader.h"
@@ -51,9 +50,6 @@ class KeyReader {
   const std::string& ambiguity() const { return reading_.ambiguity; }
   /// The rows that were skipped so far because they have no key.
   std::uint64_t keyless_row_count() const { return keyless_rows_; }
-
-  SHARDSIM_ALIAS(std::string how_read() const, describe_detected_format())
-  SHARDSIM_ALIAS(std::uint64_t size() const, uncompressed_file_bytes())
 
  private:
   bool read_next_line();

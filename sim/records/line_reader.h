@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/text_reader.h"
 
 namespace shardsim {
@@ -50,12 +49,6 @@ class LineReader {
 
   const std::string& name() const { return text_reader_.name(); }
   const TextReader& text() const { return text_reader_; }
-
-  static constexpr auto kLongest SHARDSIM_ALIAS_OF(kMaxLineBytes);
-  static constexpr auto kEndless SHARDSIM_ALIAS_OF(kMaxSkippedBytes);
-  SHARDSIM_ALIAS(void take_back(TextLine& line), undo_append(line))
-  SHARDSIM_ALIAS(bool extend(TextLine& line), append_next_line(line))
-  SHARDSIM_ALIAS(void undo_extend(TextLine& line), undo_append(line))
 
  private:
   void reset_to_first_line();

@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -69,10 +68,6 @@ class NameIdTable {
       }
     }
   }
-
-  SHARDSIM_ALIAS(void fetch(std::uint64_t hash) const, prefetch_slot(hash))
-  SHARDSIM_ALIAS(void fetch_more(std::uint64_t hash) const, prefetch_stored_hash(hash))
-  SHARDSIM_ALIAS(void index(), rebuild_hash_table())
 
  private:
   /// Rebuilds the hash table with capacity for at least `names` names.
@@ -168,9 +163,5 @@ inline std::vector<std::string> split_into_words(std::string_view name) {
   }
   return words;
 }
-
-SHARDSIM_ALIAS(inline std::vector<std::string> words_in(std::string_view name),
-               split_into_words(name))
-using NameNumbers SHARDSIM_ALIAS_OF(NameIdTable);
 
 }  // namespace shardsim

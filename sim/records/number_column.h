@@ -5,8 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// Parses a numeric column in any common locale: 1200, 1200.0, "1,200", 1.200 and 1 200. All rows
@@ -32,10 +30,6 @@ class NumberColumn {
   static std::string describe_ambiguity(std::string_view text);
   /// The unambiguous notation that error messages recommend.
   static constexpr const char* kClear = "numbers without thousands separators";
-
-  SHARDSIM_ALIAS(static std::string both_readings(std::string_view text), describe_ambiguity(text))
-  SHARDSIM_ALIAS(void learn(std::string_view text), infer_format_from(text))
-  SHARDSIM_ALIAS(void end_learning(), finish_format_inference())
 
  private:
   std::optional<double> parse_with_separator(std::string_view text, char thousands_separator) const;

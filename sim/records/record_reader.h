@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/printed_table.h"
 
@@ -52,11 +51,6 @@ class RecordReader {
   /// The error message for the last bad row.
   const char* last_row_error() const { return problem_; }
 
-  SHARDSIM_ALIAS(void expect(std::size_t fields), set_expected_field_count(fields))
-  SHARDSIM_ALIAS(void set_fields_in_a_row(std::size_t fields), set_expected_field_count(fields))
-  SHARDSIM_ALIAS(std::uint64_t line() const, line_number())
-  SHARDSIM_ALIAS(const char* problem() const, last_row_error())
-
  private:
   Found next_printed_row();
   bool has_unquoted_free_text() const;
@@ -95,8 +89,5 @@ std::string_view without_enclosing_quotes(std::string_view text);
 bool is_missing_value(std::string_view field);
 /// The beginning of a field for a message: at most 40 bytes, with control characters replaced.
 std::string field_excerpt(std::string_view field);
-
-inline constexpr auto& shown_field SHARDSIM_ALIAS_OF(field_excerpt);
-inline constexpr auto& is_of_client SHARDSIM_ALIAS_OF(is_sql_client_decoration);
 
 }  // namespace shardsim

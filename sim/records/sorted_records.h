@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/engine/alias.h"
 #include "sim/records/input_file.h"
 
 namespace shardsim {
@@ -33,8 +32,6 @@ class SortedRecords {
     std::shared_ptr<const SortedRecords> records_;
     std::size_t at_{};
   };
-
-  SHARDSIM_ALIAS(void finish(), sort_records())
 
  private:
   /// A temporary file that is written first, and then mapped into memory.

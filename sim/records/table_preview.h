@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/printed_table.h"
 
@@ -52,10 +51,6 @@ struct ColumnPreview {
   bool has_repeated_values() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
   /// Whether the column name contains one of the space-separated `name_words`.
   bool has_any_word_in_name(std::string_view name_words) const;
-
-  SHARDSIM_ALIAS(bool comes_again() const, has_repeated_values())
-  SHARDSIM_ALIAS(bool has_word(std::string_view words) const, has_any_word_in_name(words))
-  SHARDSIM_ALIAS(bool has_repeats() const, has_repeated_values())
 };
 
 /// The layout of a table, as detected from its first rows.
@@ -83,9 +78,6 @@ struct TablePreview {
   std::vector<std::string> column_names() const;
   /// The names of the columns for a message: "time, customer".
   std::string column_names_text() const;
-
-  SHARDSIM_ALIAS(std::size_t named(std::string_view any_of) const, find_column_named_any_of(any_of))
-  SHARDSIM_ALIAS(std::string names_text() const, column_names_text())
 };
 
 /// Detects a table's layout from its first rows. It picks the separator that gives most rows the
@@ -96,10 +88,5 @@ TablePreview preview_table(LineReader& lines);
 inline bool is_comment_start(std::string_view field) {
   return field.starts_with('%') || field == "#" || field.starts_with("# ");
 }
-
-using ColumnLook SHARDSIM_ALIAS_OF(ColumnPreview);
-using TableLook SHARDSIM_ALIAS_OF(TablePreview);
-inline constexpr auto& look_at_table SHARDSIM_ALIAS_OF(preview_table);
-SHARDSIM_ALIAS(inline bool begins_comment(std::string_view field), is_comment_start(field))
 
 }  // namespace shardsim

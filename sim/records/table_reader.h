@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/table_preview.h"
 
@@ -97,17 +96,6 @@ class TableReader {
   /// The part of describe_layout() that tells which lines were skipped or changed so far.
   std::string describe_changes() const;
 
-  SHARDSIM_ALIAS(std::size_t place(std::size_t wanted) const, file_column_of(wanted))
-  SHARDSIM_ALIAS(bool ask_column(std::size_t index,
-                                 const std::function<bool(std::string_view)>& visit) const,
-                 scan_column(index, visit))
-  SHARDSIM_ALIAS(std::size_t column_index(std::size_t wanted) const, file_column_of(wanted))
-  SHARDSIM_ALIAS(std::string layout() const, describe_layout())
-  SHARDSIM_ALIAS(std::uint64_t line() const, line_number())
-  SHARDSIM_ALIAS(const std::string& problem() const, last_row_error())
-  SHARDSIM_ALIAS(const std::vector<std::string>& columns() const, column_names())
-  SHARDSIM_ALIAS(const TextReader& text() const, text_reader())
-
  private:
   void find_header_row();
   bool find_undeclared_header(char excel_separator);
@@ -151,7 +139,5 @@ class TableReader {
 /// `error_location`, if two names match inexactly.
 std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
                               const std::string& error_location);
-
-inline constexpr auto& place_of_column SHARDSIM_ALIAS_OF(find_column_index);
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/input_file.h"
 #include "sim/records/json_table.h"
 
@@ -33,9 +32,6 @@ class TextReader {
   bool has_synthetic_header() const { return json_ != nullptr; }
   const InputFile& input_file() const { return bytes_; }
 
-  SHARDSIM_ALIAS(bool adds_header() const, has_synthetic_header())
-  SHARDSIM_ALIAS(const InputFile& bytes() const, input_file())
-
  private:
   void start_decoding_file();
   void decode_first_block();
@@ -60,7 +56,5 @@ class TextReader {
 
 /// Converts UTF-16 or UTF-32 text to UTF-8, and strips any byte-order mark.
 std::string convert_to_utf8(std::string text);
-
-SHARDSIM_ALIAS(inline std::string as_utf8(std::string text), convert_to_utf8(std::move(text)))
 
 }  // namespace shardsim

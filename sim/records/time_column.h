@@ -6,8 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// The unit of numeric timestamps. `days` are spreadsheet serial dates, counted from 30 December
@@ -55,11 +53,6 @@ class TimeColumn {
   /// The unambiguous notation that error messages recommend.
   static constexpr const char* kClear = "dates as 2024-04-03, and numbers as 1234.5";
 
-  SHARDSIM_ALIAS(bool since_1970() const, has_absolute_times())
-  SHARDSIM_ALIAS(static std::string both_readings(std::string_view text), describe_ambiguity(text))
-  SHARDSIM_ALIAS(void learn(std::string_view text), infer_format_from(text))
-  SHARDSIM_ALIAS(void end_learning(), finish_format_inference())
-
  private:
   enum class Order : std::uint8_t { unknown, day_first, month_first };
   enum class Digits : std::uint8_t { unknown, number, date };
@@ -83,10 +76,5 @@ class TimeColumn {
 std::string format_utc_time(std::int64_t ns);
 /// Formats a time range in UTC, without repeating a shared date: "27 Nov 2026 00:00 to 23:59".
 std::string format_utc_range(std::int64_t first_ns, std::int64_t last_ns);
-
-inline constexpr auto& shown_moment SHARDSIM_ALIAS_OF(format_utc_time);
-inline constexpr auto& shown_span SHARDSIM_ALIAS_OF(format_utc_range);
-SHARDSIM_ALIAS(inline TimeUnit unit_in_name(std::string_view column),
-               time_unit_from_column_name(column))
 
 }  // namespace shardsim

@@ -6,7 +6,6 @@
 #include <span>
 #include <string_view>
 
-#include "sim/engine/alias.h"
 #include "sim/records/line_sample.h"
 
 namespace shardsim::workloads {
@@ -31,10 +30,5 @@ std::optional<LineSample> detect_web_log(LineReader& lines);
 /// Converts a time such as "05/Jan/2024:10:00:00 +0000" to ns since 1970; nullopt if the text is
 /// not a time or is before 1970.
 std::optional<std::int64_t> parse_web_log_time_ns(std::string_view text);
-
-SHARDSIM_ALIAS(inline std::optional<std::int64_t> web_log_time(std::string_view text),
-               parse_web_log_time_ns(text))
-SHARDSIM_ALIAS(inline bool split_web_log(std::string_view line, std::span<std::string_view> fields),
-               split_web_log_line(line, fields))
 
 }  // namespace shardsim::workloads

@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 
 struct stat;
@@ -75,21 +74,5 @@ std::shared_mutex& file_write_mutex();
 /// set_last_written_path().
 std::string last_written_path();
 void set_last_written_path(const std::filesystem::path& path);
-
-SHARDSIM_ALIAS(inline void write_whole(const std::filesystem::path& path, std::string_view text,
-                                       const std::function<void()>& before_rename = {}),
-               write_atomically(path, text, before_rename))
-SHARDSIM_ALIAS(inline void mark_as_read(const struct stat& file), protect_input_file(file))
-SHARDSIM_ALIAS(inline void mark_as_read(const std::filesystem::path& file),
-               protect_input_file(file))
-SHARDSIM_ALIAS(inline void forget_files_read(), clear_protected_input_files())
-SHARDSIM_ALIAS(inline RunError cannot_write(const std::filesystem::path& path, int error),
-               make_write_error(path, error))
-SHARDSIM_ALIAS(inline std::string read_whole(const std::filesystem::path& path),
-               read_entire_file(path))
-SHARDSIM_ALIAS(inline std::shared_mutex& files_being_written(), file_write_mutex())
-SHARDSIM_ALIAS(inline std::string last_written(), last_written_path())
-SHARDSIM_ALIAS(inline void remember_written(const std::filesystem::path& path),
-               set_last_written_path(path))
 
 }  // namespace shardsim

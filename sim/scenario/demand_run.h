@@ -83,7 +83,6 @@ class DemandRun final : private RequestLog {
   class RequestSource;
   void start_system(Workload& requests);
   void offered(const Request& request) override;
-  using RequestLog::finished;
   void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
 
   const Scenario& scenario_;

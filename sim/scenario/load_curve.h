@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
@@ -32,10 +31,6 @@ class LoadCurve {
   std::optional<Overload> next_period_above_rate(double threshold_per_s, Time t) const;
   /// The request rate of every time bin, in time order.
   std::vector<RatePeriod> rate_periods() const;
-
-  SHARDSIM_ALIAS(std::optional<Overload> next_above(double per_s, Time t) const,
-                 next_period_above_rate(per_s, t))
-  SHARDSIM_ALIAS(std::vector<RatePeriod> periods() const, rate_periods())
 
  private:
   std::size_t bin_index_at(Time t) const;
@@ -87,11 +82,5 @@ struct SaturatingPeak {
 /// cluster, and grows with added cores as in predict_overload(). `wait_s` is 0 without such a peak.
 SaturatingPeak worst_saturating_peak(const Scenario& scenario, const std::vector<RatePeriod>& rates,
                                      double max_throughput);
-
-using ForeseenOverload SHARDSIM_ALIAS_OF(PredictedOverload);
-inline constexpr auto& foreseen_overload SHARDSIM_ALIAS_OF(predict_overload);
-SHARDSIM_ALIAS(inline Problem overload_problem(const Overload& overload,
-                                               const OverloadedCluster& cluster),
-               overload_exceeds_budget_error(overload, cluster))
 
 }  // namespace shardsim

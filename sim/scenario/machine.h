@@ -4,8 +4,6 @@
 #include <optional>
 #include <string>
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// Limits the process to the memory that the machine, or the process's control group, has left. An
@@ -26,8 +24,5 @@ double cpu_seconds();
 /// How many times slower this machine is than the reference machine of kReferenceSecondsPerEvent.
 /// The first call measures it for a few milliseconds.
 double host_slowdown();
-
-SHARDSIM_ALIAS(inline std::optional<double> memory_left(), memory_left_bytes())
-SHARDSIM_ALIAS(inline double memory_used(), memory_used_bytes())
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/cluster/wait.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/scenario/run_observer.h"
 
@@ -25,8 +24,6 @@ struct EndedRequest {
   std::string key{};  ///< name of the requested key; set only at the end of the run
   Wait longest_wait{};
   Duration latency() const { return end - request.intended_start; }
-
-  SHARDSIM_ALIAS(Duration took() const, latency())
 };
 
 /// Selects the requests of a run that are worth tracing: the slowest successful ones and a uniform
@@ -51,9 +48,6 @@ class NotableRequests final : public RunObserver {
   /// The requests that were drawn at random, in random order. When the run is over, those that are
   /// also among the slowest are removed.
   std::span<const EndedRequest> random_sample() const { return drawn_; }
-
-  SHARDSIM_ALIAS(std::span<const EndedRequest> drawn() const, random_sample())
-  SHARDSIM_ALIAS(std::span<const EndedRequest> slowest() const, slowest_requests())
 
  private:
   const WaitLog* waits_{};

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/load_curve.h"
@@ -32,11 +31,6 @@ class NodeWork {
   double max_throughput() const;
   /// The request rate that saturates this node. Infinite if it has no samples or no work.
   double max_throughput_of(std::size_t node) const;
-
-  SHARDSIM_ALIAS(void begin_anew(), reset())
-  SHARDSIM_ALIAS(double carried_per_s() const, max_throughput())
-  SHARDSIM_ALIAS(double mean_ns() const, mean_busy_ns_per_request())
-  SHARDSIM_ALIAS(double max_over_mean() const, load_imbalance())
 
  private:
   double max_busy_ns() const;
@@ -86,24 +80,6 @@ class OverloadPredictor {
   /// for queues to reach steady state.
   Duration queue_warmup_duration_at(Time t) const;
 
-  static constexpr auto kFull SHARDSIM_ALIAS_OF(kUnstableUtilization);
-  SHARDSIM_ALIAS(void begin_anew(), reset())
-  SHARDSIM_ALIAS(double learn(const NodeWork::Busy& busy, double requests),
-                 add_sample(busy, requests))
-  SHARDSIM_ALIAS(void forget(), reset_work_estimates())
-  SHARDSIM_ALIAS(void had_peak(double requests), count_requests_of_rate_peak(requests))
-  SHARDSIM_ALIAS(bool lasts(double max_utilization) const, is_overload_ongoing(max_utilization))
-  SHARDSIM_ALIAS(void find_next(Time now, double events_per_request, double events_left),
-                 predict_next_overload(now, events_per_request, events_left))
-  SHARDSIM_ALIAS(bool next_is_peak() const, next_overload_is_rate_peak())
-  SHARDSIM_ALIAS(bool next_begins(Time now) const, has_overload_warmup_started(now))
-  SHARDSIM_ALIAS(Duration lead_at(Time t) const, queue_warmup_duration_at(t))
-  SHARDSIM_ALIAS(double requests_in(Time from, Time to) const, expected_requests_between(from, to))
-  SHARDSIM_ALIAS(const std::optional<Overload>& next() const, next_overload())
-  SHARDSIM_ALIAS(const NodeWork& work() const, work_per_request())
-  SHARDSIM_ALIAS(bool is_ongoing(double max_utilization) const,
-                 is_overload_ongoing(max_utilization))
-
  private:
   const SamplePlan& plan_;
   const Workload& workload_;
@@ -115,7 +91,5 @@ class OverloadPredictor {
   bool is_peak_{};     ///< whether next_ is a short peak below saturation
   double in_peaks_{};  ///< total requests of the peaks so far
 };
-
-using BusyTimes SHARDSIM_ALIAS_OF(OverloadPredictor);
 
 }  // namespace shardsim

@@ -4,7 +4,6 @@
 #include <memory>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/scenario/overload_predictor.h"
 
@@ -57,11 +56,6 @@ struct Pilot {
   /// Above 1 under overload.
   double mean_utilization() const { return rate * servers.mean_busy_ns_per_request() * 1e-9; }
   double max_utilization() const { return rate / max_throughput(); }
-
-  static constexpr auto kMostly SHARDSIM_ALIAS_OF(kMaxTimeoutShare);
-  SHARDSIM_ALIAS(double carried_per_s() const, max_throughput())
-  SHARDSIM_ALIAS(double mean_busy() const, mean_utilization())
-  SHARDSIM_ALIAS(double most_busy() const, max_utilization())
 };
 
 /// Runs a pilot on the first requests of `workload`, which it consumes. It stops when the max
@@ -81,7 +75,5 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, PilotGoal goal);
 /// Mean latency of each operation without queueing or client timeouts, in seconds; 0 for an
 /// operation without finished requests.
 std::vector<double> unloaded_mean_latencies_s(const Scenario& scenario);
-
-inline constexpr auto& times_without_waiting SHARDSIM_ALIAS_OF(unloaded_mean_latencies_s);
 
 }  // namespace shardsim

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/scenario.h"
 
@@ -30,13 +29,5 @@ std::vector<Problem> scenario_warnings(const Scenario& scenario);
 std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& run,
                                        PilotGoal goal = PilotGoal::predict_load,
                                        std::span<const std::string> decisive_metrics = {});
-
-SHARDSIM_ALIAS(inline std::vector<Problem> doubts_about(const Scenario& scenario),
-               scenario_warnings(scenario))
-SHARDSIM_ALIAS(inline std::vector<Problem> doubts_about(const Scenario& scenario, RunEstimate& run),
-               scenario_warnings(scenario, run))
-SHARDSIM_ALIAS(inline std::vector<std::string> too_slow_for_clients(const Scenario& scenario,
-                                                                    const Pilot& pilot),
-               describe_operations_exceeding_timeout(scenario, pilot))
 
 }  // namespace shardsim

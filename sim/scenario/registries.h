@@ -7,15 +7,9 @@
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/records/file_profile.h"
 #include "sim/scenario/study.h"
-
-// For compatibility: external programs may rely on these transitive includes.
-#ifndef SHARDSIM_OWN_BUILD
-#include <sim/metrics/metrics_json.h>
-#endif
 
 namespace shardsim {
 
@@ -55,8 +49,5 @@ std::vector<MetricName> system_specific_metric_names(const SystemKind& system);
 std::vector<MetricName> metric_names(const Registries& registries);
 /// The JSON Schema of a result's metrics, as text.
 std::string metrics_schema(const Registries& registries);
-
-SHARDSIM_ALIAS(inline std::vector<MetricName> own_metric_names(const SystemKind& system),
-               system_specific_metric_names(system))
 
 }  // namespace shardsim

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/cluster/span.h"
-#include "sim/engine/alias.h"
 #include "sim/scenario/notable_requests.h"
 #include "sim/scenario/run.h"
 
@@ -64,8 +63,5 @@ struct LatencySegment {
 /// the critical path: of concurrent activities, the one that ended last is shown. `other` is time
 /// without a span: a lost message, an election, or a wait for another request's reply.
 std::vector<LatencySegment> latency_segments(const TracedRequest& request);
-
-using Stretch SHARDSIM_ALIAS_OF(LatencySegment);
-inline constexpr auto& stretches_of SHARDSIM_ALIAS_OF(latency_segments);
 
 }  // namespace shardsim

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/scenario/scenario.h"
 
@@ -44,9 +43,6 @@ struct RunProgress {
     if (work) return *work;
     return duration > Duration{0} ? seconds(simulated) / seconds(duration) : 0;
   }
-
-  SHARDSIM_ALIAS(double part() const, completed_fraction())
-  SHARDSIM_ALIAS(std::vector<NodeProgress> nodes() const, progress_per_node())
 };
 
 class RunObserver;
@@ -122,16 +118,5 @@ std::uint64_t replication_seed(std::uint64_t seed, std::uint32_t replication);
 /// Runs a scenario. Throws UsageError if it can't be built, and RunError if the run fails, for
 /// example because of a bad row in a trace or too little memory.
 RunResult run_scenario(const Scenario& scenario, const RunOptions& options = {});
-
-inline constexpr auto& needs_chance SHARDSIM_ALIAS_OF(is_random_baseline_metric);
-inline constexpr auto kForeseen SHARDSIM_ALIAS_OF(kSkewPredictions);
-inline constexpr auto& foreseen_skews SHARDSIM_ALIAS_OF(predicted_load_imbalances);
-SHARDSIM_ALIAS(inline std::unique_ptr<Workload> workload_of(const Scenario& scenario),
-               build_scenario_workload(scenario))
-SHARDSIM_ALIAS(inline std::vector<double> predicted_skews(Scenario& scenario,
-                                                          std::uint32_t replications),
-               predicted_load_imbalances(scenario, replications))
-SHARDSIM_ALIAS(inline bool needs_stored(std::string_view metric),
-               is_storage_imbalance_metric(metric))
 
 }  // namespace shardsim

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sim/cluster/system_kind.h"
-#include "sim/engine/alias.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/pilot.h"
 #include "sim/scenario/sample_plan.h"
@@ -48,12 +47,5 @@ double run_overhead_s(Scenario scenario, const RunOptions& options);
 /// The error message for a run that ran out of memory. It names the component with the largest
 /// estimated use. If that use is small, it blames the backlog of waiting requests instead.
 std::string out_of_memory_message(const Scenario& scenario, const Workload& workload);
-
-inline constexpr auto& whole_run SHARDSIM_ALIAS_OF(full_run_cost);
-inline constexpr auto& empty_run_s SHARDSIM_ALIAS_OF(run_overhead_s);
-inline constexpr auto& out_of_memory SHARDSIM_ALIAS_OF(out_of_memory_message);
-SHARDSIM_ALIAS(inline RunEstimate estimate(const Scenario& scenario), estimate_run_cost(scenario))
-SHARDSIM_ALIAS(inline RunEstimate estimate(const Scenario& scenario, Workload& workload),
-               estimate_run_cost(scenario, workload))
 
 }  // namespace shardsim

@@ -4,11 +4,6 @@
 
 #include "sim/cluster/request_log.h"
 
-// For compatibility: external programs may rely on this transitive include.
-#ifndef SHARDSIM_OWN_BUILD
-#include <sim/cluster/clients.h>
-#endif
-
 namespace shardsim {
 
 class Clients;
@@ -30,6 +25,8 @@ struct RunParts {
 /// Used by tests and request tracing. A read-only observer does not change the result.
 class RunObserver : public RequestLog {
  public:
+  void offered(const Request& /*request*/) override {}
+  void finished(const Attempt& /*last_attempt*/, const Reply& /*reply*/, Time /*end*/) override {}
   /// Called when the system has started, before the first client and the first event.
   virtual void begun(RunParts run) { static_cast<void>(run); }
   /// Called after the run, when the metrics are final. Later activity is not counted, so the

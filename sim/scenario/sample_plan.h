@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -43,8 +42,6 @@ struct SamplePlan {
   /// pass. This is the length of those intervals, a multiple of /metrics/interval; 0 in other
   /// plans.
   Duration interval{};
-
-  static constexpr auto kLongestLead SHARDSIM_ALIAS_OF(kMaxLead);
 };
 
 /// The events and requests of a run without sampling.
@@ -106,17 +103,5 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
 /// events.
 std::size_t sample_count_for_rerun(const SamplePlan& plan, double max_relative_error,
                                    double budget_in_passes);
-
-using WholeRun SHARDSIM_ALIAS_OF(FullRunCost);
-inline constexpr auto& part_in_detail SHARDSIM_ALIAS_OF(simulated_fraction_of_full_run);
-inline constexpr auto kFewestSamples SHARDSIM_ALIAS_OF(kMinPlannedSamples);
-inline constexpr auto kUsualSamples SHARDSIM_ALIAS_OF(kFirstPassSamples);
-SHARDSIM_ALIAS(inline std::size_t samples_needed(const SamplePlan& plan, double error,
-                                                 double affordable),
-               sample_count_for_rerun(plan, error, affordable))
-SHARDSIM_ALIAS(inline double events_in_samples(const Workload& workload,
-                                               const FullRunCost& full_cost,
-                                               const SamplePlan& plan),
-               estimated_events_in_samples(workload, full_cost, plan))
 
 }  // namespace shardsim

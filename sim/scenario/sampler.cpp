@@ -353,7 +353,6 @@ void Sampler::throw_budget_exhausted() const {
 
 std::vector<LoadCounters> Sampler::cluster_wide_load_counters() {
   std::vector<LoadCounters> all = parts_.cluster.counters().load_dependent_counters();
-  std::ranges::copy(parts_.system.load_counters(), std::back_inserter(all));
   all.push_back(parts_.clients.load_counters());
   return all;
 }

@@ -7,7 +7,6 @@
 
 #include "sim/cluster/counters.h"
 #include "sim/cluster/incidents.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/samples.h"
 #include "sim/scenario/overload_predictor.h"
@@ -70,12 +69,6 @@ class Sampler {
   double max_relative_error() const;
   /// The sampling errors per metric and the sample size, as JSON.
   std::string sampling_errors_json() const;
-
-  SHARDSIM_ALIAS(double worst_error() const, max_relative_error())
-  SHARDSIM_ALIAS(std::string json() const, sampling_errors_json())
-  SHARDSIM_ALIAS(void measurement_begins(), begin_measurement())
-  SHARDSIM_ALIAS(void report(), report_weighted_totals())
-  SHARDSIM_ALIAS(void end(), end_last_sample())
 
  private:
   enum class State : std::uint8_t { resting, leading, sampling, draining };

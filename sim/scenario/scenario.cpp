@@ -36,8 +36,7 @@ Scenario::Scenario(const Registries& registries)
 
 void Scenario::create_system_model() {
   context_->operations = system().operations;
-  factory_view_.reset();
-  model_ = system().make.create(*context_);
+  model_ = system().make(*context_);
   workload_->set_key_exponent(system().key_exponent);
   cluster.node.apply_database_preset(database_preset_index(system().database));
 }
@@ -90,12 +89,7 @@ Fields::Describe Scenario::all_settings(const Registries& registries) {
 }
 
 SettingRoles Scenario::setting_roles(const Registries& registries) {
-  SettingRoles roles{all_settings(registries)};
-  for (const SystemKind* kind : registries.systems) {
-    for (const std::string_view setting : kind->workload_settings)
-      roles.declare(std::string{setting}, SettingRole::workload);
-  }
-  return roles;
+  return SettingRoles{all_settings(registries)};
 }
 
 const SettingRoles& Scenario::common_setting_roles() {
@@ -111,7 +105,7 @@ void Scenario::describe_system_specific_settings(Fields& f) {
   for (std::size_t i = 0; i < registries_->systems.size(); ++i) {
     const SystemKind& kind = *registries_->systems[i];
     if (!kind.has_settings) continue;
-    const std::unique_ptr<SystemModel> other = i == system_ ? nullptr : kind.make.create(*context_);
+    const std::unique_ptr<SystemModel> other = i == system_ ? nullptr : kind.make(*context_);
     SystemModel& model = other ? *other : *model_;
     f.role(SettingRole::design, {kind.name});
     f.only_where(i == system_, kind.name, [&](Fields& here) {

@@ -12,7 +12,6 @@
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/config/setting_roles.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/rate_steps.h"
 #include "sim/scenario/challenge_config.h"
 #include "sim/scenario/registries.h"
@@ -121,20 +120,10 @@ class Scenario {
   /// Hash of the names and contents of the input files. It is part of the config's hash.
   std::string content_hash() const;
 
-  static constexpr auto kUsualDetail SHARDSIM_ALIAS_OF(kDefaultMaxEvents);
-  SHARDSIM_ALIAS(double most_events() const, simulation_event_budget())
-  SHARDSIM_ALIAS(bool steady() const, has_static_cluster())
-  SHARDSIM_ALIAS(bool stationary() const, has_static_cluster_and_placement())
-  SHARDSIM_ALIAS(std::vector<Problem> problems() const, validation_errors())
-  SHARDSIM_ALIAS(std::vector<std::string> contradictions() const, validation_error_messages())
-  SHARDSIM_ALIAS(const SystemFactory& store() const, released_system_factory())
-  SHARDSIM_ALIAS(const SystemFactory& system_factory() const, released_system_factory())
-
  private:
   bool is_study() const { return system_ == registries_->systems.size(); }
   static void declare_section_roles(Fields& f);
   void create_system_model();
-  const SystemFactory& released_system_factory() const;  // in sim/compat
   void describe_product(Fields& f);
   void describe_system(Fields& f);
   void describe_run_length(Fields& f);
@@ -147,7 +136,6 @@ class Scenario {
   std::size_t system_{};
   std::unique_ptr<SystemContext> context_;  ///< on the heap, since model_ refers to it
   std::unique_ptr<SystemModel> model_;
-  mutable std::shared_ptr<const SystemFactory> factory_view_;  ///< for released_system_factory()
   std::unique_ptr<WorkloadFactory> workload_;
   std::vector<Option> studies_;
   std::size_t chosen_study_{};

@@ -3,7 +3,6 @@
 #include <nlohmann/json_fwd.hpp>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/metrics/metric_names.h"
 
 namespace shardsim {
@@ -12,8 +11,5 @@ namespace shardsim {
 /// for each object in the list. The names of nested members are joined by '_'. Lists inside an
 /// object are left out, and null becomes an empty cell.
 std::vector<CsvTable> metric_lists_to_csv_tables(const nlohmann::ordered_json& metrics);
-
-SHARDSIM_ALIAS(inline std::vector<CsvTable> tables_of_lists(const nlohmann::ordered_json& metrics),
-               metric_lists_to_csv_tables(metrics))
 
 }  // namespace shardsim

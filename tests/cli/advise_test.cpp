@@ -169,16 +169,12 @@ TEST(Advise, ReportsDemandInsteadOfMaxThroughputIfConfigHasFaultEvents) {
   EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
 }
 
-TEST(Advise, CsvHeadersAndChangeLabelsStayBackwardCompatible) {
+TEST(Advise, CsvKeepsItsHeaders) {
   const InFreshFolder folder{"advise_csv"};
   const std::string csv = advise_small(kClosedLoopClients, "--format=csv").out;
   EXPECT_TRUE(csv.starts_with("remedies,of the limit,breaks first,")) << csv;
   EXPECT_NE(csv.find(",worth its cost\n"), std::string::npos) << csv;
   EXPECT_NE(csv.find("\nas it is,"), std::string::npos) << csv;
-  EXPECT_EQ(csv_change_name("hedged reads"), "a second attempt for slow reads");
-  EXPECT_EQ(csv_change_name("salt all keys 12 ways"), "all in 12 places");
-  EXPECT_EQ(csv_change_name("replication factor 5"), "5 copies");
-  EXPECT_EQ(csv_change_name("24 nodes"), "24 nodes");
 }
 
 TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {

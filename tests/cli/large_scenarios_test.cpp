@@ -63,24 +63,6 @@ TEST_P(SmallVersion, ReferenceResultHasTheScenariosAnswerAndMeetsAllItsExpectati
   for (const auto& verdict : section["expect"]) EXPECT_EQ(verdict.at("passed"), true) << verdict;
 }
 
-TEST_P(SmallVersion, ReleasedPointsKeepTheirIndexNameAndColumns) {
-  const ConfigFile released = load_config(
-      source_path(fmt::format("tests/released/792d08a5/configs/{0}/{0}_scaling.json", GetParam())),
-      {}, built_in());
-  const ConfigFile config = load_config(large_scenario(GetParam(), "scaling"), {}, built_in());
-  EXPECT_TRUE(config.challenges.empty());
-  EXPECT_EQ(config.swept_settings(), released.swept_settings());
-  EXPECT_EQ(config.settings_varying_across_sweep(), released.settings_varying_across_sweep());
-  ASSERT_GE(config.points.size(), released.points.size());
-  for (std::size_t i = 0; i < released.points.size(); ++i) {
-    EXPECT_EQ(result_name(config, i), result_name(released, i));
-    for (const char* setting : {"/name", "/cluster/nodes", "/workload/keys/count"}) {
-      EXPECT_EQ(setting_text(config.points[i], setting), setting_text(released.points[i], setting))
-          << "point " << i;
-    }
-  }
-}
-
 TEST_P(SmallVersion, OperationsScenarioIsASingleRunWithoutAChallenge) {
   const ConfigFile config = load_config(large_scenario(GetParam(), "operations"), {}, built_in());
   EXPECT_FALSE(config.swept);

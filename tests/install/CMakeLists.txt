@@ -12,9 +12,3 @@ file(GLOB uses interface/*.cpp)
 add_library(interface OBJECT ${uses})
 set_target_properties(interface PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(interface PRIVATE shardsim::shardsim)
-
-# Users copy the examples, so they have no old names.
-foreach(example consumer interface)
-  target_compile_definitions(${example} PRIVATE SHARDSIM_WARN_OLD_NAMES)
-  target_compile_options(${example} PRIVATE -Werror=deprecated-declarations)
-endforeach()

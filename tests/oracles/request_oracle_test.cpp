@@ -49,7 +49,7 @@ class OneNode final : public System {
         workload_({.seed = 3, .rate = setup.rate}),
         placements_(built_in_placements()),
         context_{.placements = placements_},
-        model_(kv_store.make.create(context_)) {
+        model_(kv_store.make(context_)) {
     ClusterConfig& c = config_;
     c.nodes = 1;
     c.topology = {.regions = 1, .zones = 1, .racks = 1};

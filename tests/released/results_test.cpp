@@ -57,8 +57,8 @@ void find_lacking(const nlohmann::json& before, const nlohmann::json& now, const
 
 std::vector<std::string> lacking_members(const std::string& before, const std::string& now) {
   std::vector<std::string> lacking;
-  find_lacking(nlohmann::json::parse(read_whole(before)), nlohmann::json::parse(read_whole(now)),
-               "", lacking);
+  find_lacking(nlohmann::json::parse(read_entire_file(before)),
+               nlohmann::json::parse(read_entire_file(now)), "", lacking);
   return lacking;
 }
 
@@ -82,7 +82,7 @@ TEST(ReleasedResults, AllKeysAndColumnsStillExist) {
   const auto from = std::filesystem::path{kSourceDir} / "tests/released/results";
   std::filesystem::copy(from / "732291e", ".", std::filesystem::copy_options::recursive);
   // A rerun of a result has no expectations, so run its config with one added.
-  nlohmann::json config = nlohmann::json::parse(read_whole("store.json"))["config"];
+  nlohmann::json config = nlohmann::json::parse(read_entire_file("store.json"))["config"];
   config["expect"] = {"failed < 100%"};
   write_atomically("config.json", config.dump());
   ASSERT_EQ(say({"run", "config.json", "--out", "now.json", "--csv", "tables", "-q"}).status, 0);
@@ -91,14 +91,16 @@ TEST(ReleasedResults, AllKeysAndColumnsStillExist) {
   const std::vector<std::string> none;
   EXPECT_EQ(lacking_members("store.json", "now.json"), none) << advice;
   EXPECT_EQ(lacking_members("sweep/summary.json", "now/summary.json"), none) << advice;
-  EXPECT_EQ(lacking_columns(read_whole("sweep/index.csv"), read_whole("now/index.csv")), none)
+  EXPECT_EQ(lacking_columns(read_entire_file("sweep/index.csv"), read_entire_file("now/index.csv")),
+            none)
       << advice;
   // A line for each file that --csv wrote for store.json: its name and its header.
-  std::istringstream tables{read_whole("tables.txt")};
+  std::istringstream tables{read_entire_file("tables.txt")};
   std::string file;
   std::string row;
   while (tables >> file >> row) {
-    EXPECT_EQ(lacking_columns(row, read_whole("tables/" + file)), none) << file << ": " << advice;
+    EXPECT_EQ(lacking_columns(row, read_entire_file("tables/" + file)), none)
+        << file << ": " << advice;
   }
 }
 
@@ -112,9 +114,9 @@ TEST(ReleasedCsvColumns, KeepTheirOrder) {
     ASSERT_EQ(say({"run", stored(result), "--csv", "tables", "-q"}).status, 0);
   }
   ASSERT_EQ(say({"run", stored("sweep.json"), "--out", "tables", "-q"}).status, 0);
-  std::istringstream tables{read_whole(stored("c4addbc/tables.txt"))};
+  std::istringstream tables{read_entire_file(stored("c4addbc/tables.txt"))};
   for (std::string file, released; tables >> file && std::getline(tables >> std::ws, released);) {
-    const std::string csv = read_whole("tables/" + file);
+    const std::string csv = read_entire_file("tables/" + file);
     const std::string header = csv.substr(0, csv.find('\n'));
     EXPECT_TRUE((header + ",").starts_with(released + ",")) << file << ": append new columns";
   }
@@ -157,14 +159,14 @@ void expect_files_of_release(const char* release, const std::string& kind,
                              const std::vector<std::string>& moved) {
   SCOPED_TRACE(release);
   int tables = 0;
-  std::istringstream files{read_whole(stored(release) / "files.txt")};
+  std::istringstream files{read_entire_file(stored(release) / "files.txt")};
   for (std::string line; std::getline(files, line);) {
     if (!line.starts_with(kind + "/")) continue;
     const std::string file = line.substr(0, line.find(' '));
     ASSERT_TRUE(std::filesystem::exists(file)) << file << ": users' scripts read this file";
     if (file == line) continue;
     const std::string before = line.substr(file.size() + 1);
-    const std::string csv = read_whole(file);
+    const std::string csv = read_entire_file(file);
     EXPECT_EQ(lacking_columns(before, csv), std::vector<std::string>{}) << file;
     const std::string released = header_without(before, moved);
     const std::string header = header_without(csv.substr(0, csv.find('\n')), moved);
@@ -205,7 +207,7 @@ TEST_P(ReleasedOutput, KeepsItsFileNamesAndColumnOrder) {
 TEST(ReleasedSweepFolders, RerunProducesTheSameSweepPoints) {
   const InFreshFolder folder{"stored_sweeps"};
   const auto points = [](const std::filesystem::path& sweep) {
-    const auto summary = nlohmann::json::parse(read_whole(sweep / "summary.json"));
+    const auto summary = nlohmann::json::parse(read_entire_file(sweep / "summary.json"));
     nlohmann::json all;
     for (const auto& p : summary["points"]) all.push_back({p["file"], p["values"], p["seed"]});
     return all;
@@ -227,10 +229,11 @@ TEST(ReleasedSchemaSweep, KeepsItsKeysAndColumnsAndOpensInAReport) {
   const std::vector<std::string> none;
   EXPECT_EQ(lacking_members(sweep / "summary.json", "now/summary.json"), none);
   for (const std::string table : {"index.csv", "points.csv"})
-    EXPECT_EQ(lacking_columns(read_whole(sweep / table), read_whole("now/" + table)), none)
+    EXPECT_EQ(lacking_columns(read_entire_file(sweep / table), read_entire_file("now/" + table)),
+              none)
         << table;
   ASSERT_EQ(say({"report", sweep, "--data", "data.json"}).status, 0);
-  const auto section = nlohmann::json::parse(read_whole("data.json"))["sections"][0];
+  const auto section = nlohmann::json::parse(read_entire_file("data.json"))["sections"][0];
   EXPECT_EQ(section["points"].size(), 2U);
   EXPECT_TRUE(section.contains("sharding"));
 }
@@ -243,12 +246,13 @@ TEST(ReleasedVerdictSweep, KeepsItsKeysAndColumnsAndOpensInAReport) {
   for (const std::string file : {"summary.json", "000_by-notes.id.json"})
     EXPECT_EQ(lacking_members(sweep / file, "now/" + file), none) << file;
   for (const std::string table : {"index.csv", "points.csv"})
-    EXPECT_EQ(lacking_columns(read_whole(sweep / table), read_whole("now/" + table)), none)
+    EXPECT_EQ(lacking_columns(read_entire_file(sweep / table), read_entire_file("now/" + table)),
+              none)
         << table;
   ASSERT_EQ(say({"report", sweep, "--data", "data.json"}).status, 0);
   const auto verdict = "/sharding/today/verdict"_json_pointer;
-  EXPECT_EQ(nlohmann::json::parse(read_whole("data.json"))["sections"][0].at(verdict),
-            nlohmann::json::parse(read_whole(sweep / "summary.json")).at(verdict));
+  EXPECT_EQ(nlohmann::json::parse(read_entire_file("data.json"))["sections"][0].at(verdict),
+            nlohmann::json::parse(read_entire_file(sweep / "summary.json")).at(verdict));
 }
 
 TEST(ReleasedBaseline, IsComparedAcrossAChangedDefaultButNotAcrossAChangedWorkload) {
@@ -278,7 +282,7 @@ TEST_P(EarlierResults, ReportCommandAcceptsResultsOfEarlierReleases) {
   const Spoken s = say({"report", "store.json", "study.json", "sweep"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.err, "");
-  const auto page = nlohmann::json::parse(read_whole("report.html"));
+  const auto page = nlohmann::json::parse(read_entire_file("report.html"));
   ASSERT_EQ(page["sections"].size(), 3U);
   EXPECT_EQ(page["sections"][0]["points"].size(), 1U);
   EXPECT_TRUE(page["sections"][0]["points"][0]["latency_us"]["get"]["p99"].is_number());
@@ -314,7 +318,7 @@ TEST_P(EarlierResults, ResultsOfOlderModelVersionAreNotReusedBySweep) {
       << s.err;
   EXPECT_EQ(s.out.find("runs were cached"), std::string::npos) << s.out;
   for (const char* file : {"sweep/000_ring.json", "sweep/001_modulo.json"}) {
-    EXPECT_EQ(model_version_of(read_whole(file)), kModelVersion) << file;
+    EXPECT_EQ(model_version_of(read_entire_file(file)), kModelVersion) << file;
   }
 }
 

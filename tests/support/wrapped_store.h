@@ -21,7 +21,7 @@ using WrapSystem = std::unique_ptr<System> (*)(std::unique_ptr<System> store,
 template <WrapSystem wrap, const SystemKind& which>
 class WrappedStoreModel final : public SystemModel, public WorkloadMapping {
  public:
-  explicit WrappedStoreModel(const SystemContext& context) : store_(which.make.create(context)) {}
+  explicit WrappedStoreModel(const SystemContext& context) : store_(which.make(context)) {}
   void describe_section(Fields& fields, const ClusterConfig& cluster) override {
     store_->describe_section(fields, cluster);
   }

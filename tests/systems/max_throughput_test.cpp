@@ -158,9 +158,16 @@ TEST(CarriedSlow, ErrorsBeforeHotKeyDetectionDoNotLimitHotKeyReplicas) {
 // A plain run at this rate has errors for its first 4.5 s, while some queues grow, and none later.
 TEST(CarriedSlow, QueuesThatGrowDuringAColdStartDoNotFailATrial) {
   const ConfigFile file =
-      load_config(source_path("tests/released/792d08a5/configs/analytics/analytics_scaling.json"),
-                  {}, built_in());
-  const LoadProbe probe{file, 7};  // W-Choices
+      config_from_text(R"({"system": "analytics", "duration": "2500ms", "warmup": "1200ms",
+      "cluster": {"nodes": 200, "node": {"servers": 1,
+                  "service": {"coordinate": "1ms", "append": "1ms", "scan": {"exponential": "500us"}}}},
+      "store": {"replication": {"replicas": 1}},
+      "analytics": {"partition_by": "w_choices", "retention": "30d", "pane": "250ms", "staggered": true,
+                    "range_events": 200},
+      "workload": {"arrivals": {"rate": "1k/s"}, "keys": {"count": "3k", "distribution": {"zipf": 1.2}},
+                   "mix": {"event": 0.98, "range": 0.02}, "value_size": "200B"}})",
+                       "c.json", {}, built_in());
+  const LoadProbe probe{file, 0};
   ASSERT_EQ(probe.nodes(), 200U);
   LoadTest test{.probe = &probe, .precision = kCoarsePrecision};
   EXPECT_EQ(test.run(24'590, 200, probe.rough_demand(), {}).failure, "");

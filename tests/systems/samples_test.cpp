@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "models/store/service.h"
-#include "sim/compat/store_factory.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/run.h"
@@ -289,70 +288,6 @@ TEST(Samples, SamplingIsRejectedWithNewTimeWindows) {
       "time_series": {"partition_by": "window", "new_windows": "least_data"})"};
   EXPECT_NE(rejection_message(windows, "\"4M\"").find("first write in a window"),
             std::string::npos);
-}
-
-// A system written against the legacy API: one virtual function per sampling rule, and
-// load_counters() to expose its counters.
-std::uint64_t served = 0;
-
-class LegacyApiSystem final : public Service {
- public:
-  LegacyApiSystem(const StoreConfig& store, const SystemInput& input)
-      : Service(input, store, kv_store.operations),
-        keys_(input.workload),
-        table_(add_table(keys_, input.workload.mean_value_size(),
-                         KeyScheme::partition_by_whole_key())) {}
-  void begin_measurement() override {
-    Service::begin_measurement();
-    served = 0;
-  }
-  std::vector<LoadCounters> load_counters() override {
-    std::vector<LoadCounters> all = Service::load_counters();
-    all.push_back(view_struct_as_load_counters(served));
-    return all;
-  }
-
- protected:
-  Route home(const Request& request) override { return {&table_, request.key}; }
-  Task<Reply> perform(CoordinatedRequest coordinated) override {
-    ++served;
-    return table_.get(coordinated, coordinated.request().key, coordinated.request().value_size);
-  }
-
- private:
-  KeysOfWorkload keys_;
-  Table& table_;
-};
-
-class LegacyApiFactory final : public StoreFactory {
- public:
-  using StoreFactory::StoreFactory;
-  std::unique_ptr<System> build(const SystemInput& input) const override {
-    return std::make_unique<LegacyApiSystem>(store_, input);
-  }
-  std::string needs_every_request(bool faults) const override {
-    return faults ? "faults hurt" : describe_why_sampling_is_unsafe(faults);
-  }
-  Duration effects_last() const override { return 200ms; }
-  Duration rhythm() const override { return 300ms; }
-};
-
-TEST(Samples, SampledRunsSupportSystemsWrittenAgainstLegacyApi) {
-  SystemKind kind = kv_store;
-  kind.make = &StoreFactory::make<LegacyApiFactory>;
-  Registries registries = built_in();
-  registries.systems = {&kind};
-  const ConfigFile config = config_from_text(
-      R"({"duration": "10min", "warmup": "1min", "detail": "4M",
-          "workload": {"arrivals": {"rate": "2k/s"}, "mix": {"get": 1}}})",
-      "c.json", {}, registries);
-  const Scenario e = config.scenario(0);
-  const SampleRules rules = e.system_part<RunEstimates>().sample_rules(true);
-  EXPECT_EQ(rules.needs_all, "faults hurt");
-  EXPECT_EQ(rules.effects_last, 200ms);
-  EXPECT_EQ(rules.rhythm, 300ms);
-  EXPECT_FALSE(run_scenario(e).sampling.empty());
-  EXPECT_NEAR(static_cast<double>(served), 2000 * 540, 0.02 * 2000 * 540);
 }
 
 TEST(Samples, SampledRunsRejectTooSmallEventBudget) {

@@ -45,7 +45,6 @@ struct Setting {
 
 SystemReport report_of(const char* system, const Setting& setting) {
   struct Reporter final : RunObserver {
-    void offered(const Request&) override {}
     void ended(RunParts run, const std::string&) override { run.system.report(report); }
     SystemReport report;
   } reporter;

@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/file_format.h"
 #include "sim/records/file_profile.h"
 #include "workloads/trace_config.h"
@@ -29,17 +28,11 @@ struct FileLayout {
 /// not name. Throws UsageError if a column is missing or the kind is ambiguous.
 FileLayout detect_file_layout(const ProfileRequest& request);
 
-SHARDSIM_ALIAS(inline FileLayout find_layout(const ProfileRequest& question),
-               detect_file_layout(question))
-
 }  // namespace shardsim::workloads
 
 namespace shardsim {
 
 /// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
 FileProfile profile_data_file(const ProfileRequest& request);
-
-SHARDSIM_ALIAS(inline FileProfile look_at_file(const ProfileRequest& question),
-               profile_data_file(question))
 
 }  // namespace shardsim

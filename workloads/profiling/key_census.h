@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/metrics/heavy_hitters.h"
 
 namespace shardsim::workloads {
@@ -76,13 +75,6 @@ class KeyCensus {
   /// The name of one of the counted keys.
   std::string example_key_name() const { return {names_[0].text.data(), names_[0].size}; }
 
-  static constexpr std::size_t kMostCounted SHARDSIM_ALIAS_OF(kMaxCounted);
-  SHARDSIM_ALIAS(std::string any_name() const, example_key_name())
-  SHARDSIM_ALIAS(KeyCurve curve() const, frequency_histogram())
-  SHARDSIM_ALIAS(std::vector<HotKey> hottest(std::size_t max_keys) const, hottest_keys(max_keys))
-  SHARDSIM_ALIAS(double keys() const, distinct_key_count())
-  SHARDSIM_ALIAS(std::uint64_t rows() const, counted_row_count())
-
  private:
   struct Entry {
     std::uint64_t hash{};
@@ -106,12 +98,5 @@ class KeyCensus {
   };
   std::vector<Name> names_;  ///< key names, indexed by HeavyHitters counter
 };
-
-SHARDSIM_ALIAS(inline double rows_of(const KeyCurve& curve), total_rows(curve))
-SHARDSIM_ALIAS(inline double keys_of(const KeyCurve& curve), distinct_keys(curve))
-inline constexpr auto& largest_gap SHARDSIM_ALIAS_OF(max_cdf_error);
-SHARDSIM_ALIAS(inline double top_rows(const KeyCurve& curve, double n), rows_of_top_keys(curve, n))
-SHARDSIM_ALIAS(inline KeyCurve without_top(const KeyCurve& curve, double n),
-               curve_without_top_keys(curve, n))
 
 }  // namespace shardsim::workloads

@@ -3,7 +3,6 @@
 #include <array>
 #include <cstdint>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 
 namespace shardsim::workloads {
@@ -18,9 +17,6 @@ class SizeProfile {
   double quantile(double cumulative_fraction) const;
   /// The sizes as a mixture of at most about 20 uniform distributions, with the same mean.
   Sizes size_distribution() const;
-
-  SHARDSIM_ALIAS(Sizes measured() const, size_distribution())
-  SHARDSIM_ALIAS(std::uint64_t rows() const, counted_row_count())
 
  private:
   /// A histogram bucket; its sizes differ by less than a ninth.

@@ -28,17 +28,6 @@ std::uint64_t groups_of_rows(const ReadQuery& query, std::uint64_t rows) {
 
 }  // namespace
 
-ReadQuery ScanLimits::applied_to(ReadQuery query) const {
-  query.limit = rows_read;
-  query.max_groups = rows_returned;
-  query.groups_per_row = groups_per_row;
-  query.is_point_read = is_point_read;
-  query.seeks = seeks;
-  query.needs_leader = reads_primary;
-  if (cost != nullptr) query.cost = *cost;
-  return query;
-}
-
 struct Scans::Scan {
   explicit Scan(FramePool& pool) : keys(pool), intervals(pool), quorums(pool), probes(pool) {}
 

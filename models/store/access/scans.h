@@ -12,20 +12,6 @@
 
 namespace shardsim {
 
-/// The options of the released scan functions of Table; see ReadQuery.
-struct ScanLimits {
-  std::uint32_t rows_read{UINT32_MAX};
-  std::uint32_t rows_returned{UINT32_MAX};
-  double groups_per_row{1};
-  bool is_point_read{};
-  std::uint32_t seeks{1};
-  bool reads_primary{};
-  const ScanCost* cost{};
-
-  /// `query` with these options.
-  ReadQuery applied_to(ReadQuery query) const;
-};
-
 /// Executes a table's ReadQuery: sends the subrequests of the ScanPlanner, and completes when each
 /// partition has its quorum.
 class Scans final : public ReplicaWork {

@@ -17,7 +17,6 @@
 #include "models/store/replication/replication.h"
 #include "models/store/shards/shards.h"
 #include "sim/cluster/counters.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -28,7 +27,7 @@ class Workload;
 /// Operations are tasks that run at a request's coordinator. Each has independent random draws, so
 /// a system may start any number per request, sequentially or in parallel. Sizes are those of the
 /// values read or written.
-class Table : public CountedByCluster {
+class Table {
  public:
   explicit Table(const TableSetup& setup);
   Table(const Table&) = delete;
@@ -75,35 +74,6 @@ class Table : public CountedByCluster {
   /// Reads the rows of several records, at the configured consistency. What `query` refers to is
   /// read before the task suspends.
   Task<Reply> read(const CoordinatedRequest& coordinated, const ReadQuery& query);
-
-  // The released forms of read().
-  Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first_key, const Key& last_key,
-                   std::uint32_t rows, Bytes row_size) {
-    return read(coordinated,
-                {.range = {{first_key, last_key}}, .rows = rows, .row_size = row_size});
-  }
-  Task<Reply> scan_intervals(const CoordinatedRequest& coordinated,
-                             std::span<const Interval> ranges, std::uint32_t rows, Bytes row_size,
-                             const ScanLimits& limits = {}) {
-    return read(coordinated,
-                limits.applied_to({.intervals = ranges, .rows = rows, .row_size = row_size}));
-  }
-  Task<Reply> scan_partitions_of_keys(const CoordinatedRequest& coordinated,
-                                      std::span<const Key> seek_keys, std::uint32_t rows,
-                                      Bytes row_size, const ScanLimits& limits = {}) {
-    return read(coordinated,
-                limits.applied_to({.keys = seek_keys, .rows = rows, .row_size = row_size}));
-  }
-  Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row_size,
-                       std::uint32_t max_result_rows = UINT32_MAX) {
-    ++full_scan_count_;
-    return read(coordinated, {.rows = rows, .row_size = row_size, .max_groups = max_result_rows});
-  }
-  Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row_size,
-                       const ScanLimits& limits) {
-    ++full_scan_count_;
-    return read(coordinated, limits.applied_to({.rows = rows, .row_size = row_size}));
-  }
 
   /// Chooses the node that a client sends a request to; see Replication.
   bool choose_coordinator(const Attempt& attempt, const Route& route, bool is_read,
@@ -153,8 +123,6 @@ class Table : public CountedByCluster {
     double bytes{};                    ///< on one replica of each partition
   };
   const ScanTotals& scan_totals() const { return scan_totals_; }
-  /// The calls of the released scan_all() since the start of the run.
-  std::uint64_t full_scan_count() const { return full_scan_count_; }
 
   /// Null unless mitigations or limits act on this table's accesses.
   TableMitigations* mitigations() const { return mitigations_.get(); }
@@ -174,18 +142,6 @@ class Table : public CountedByCluster {
   Shards& shards() { return shards_; }
   const Shards& shards() const { return shards_; }
   const Replication& replication() const { return *replication_; }
-
-  SHARDSIM_ALIAS(void expect(const Key& key) const, prefetch(key))
-  SHARDSIM_ALIAS(void collect(), begin_batch())
-  SHARDSIM_ALIAS(void send(), static_cast<void>(send_batches()))
-  SHARDSIM_ALIAS(bool choose(const Attempt& attempt, const Route& route, bool reads,
-                             NodeId& coordinator) const,
-                 choose_coordinator(attempt, route, reads, coordinator))
-  SHARDSIM_ALIAS(void disk_lost(NodeId node), handle_disk_loss(node))
-  SHARDSIM_ALIAS(Task<Reply> scan_each(const CoordinatedRequest& coordinated,
-                                       std::span<const Key> seek_keys, std::uint32_t rows,
-                                       Bytes row_size),
-                 scan_partitions_of_keys(coordinated, seek_keys, rows, row_size))
 
  private:
   friend class Outbox;
@@ -290,7 +246,6 @@ class Table : public CountedByCluster {
   std::uint32_t number_;
   KeyScheme key_scheme_;
   ScanTotals scan_totals_{};
-  std::uint64_t full_scan_count_{};
   ClientView read_counts_{};  ///< what read() adds to the counts of the gets
 };
 

@@ -16,7 +16,6 @@
 #include "models/store/access/read_query.h"
 #include "models/store/config/limits_config.h"
 #include "models/store/records/coordinated_request.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/frame_allocator.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
@@ -92,12 +91,6 @@ class TableMitigations {
 
   /// Null unless routers cache or coalesce the table's reads.
   CachedPages* cached_pages() { return cached_pages_ ? &*cached_pages_ : nullptr; }
-  SHARDSIM_OLD_NAME("cached_pages()->log_write()")
-  void log_write(const Key& record, ZoneId zone, bool is_acknowledged) {
-    Request writer{};
-    writer.zone = zone;
-    if (cached_pages_) cached_pages_->log_write(record, writer, is_acknowledged);
-  }
 
   /// Whether any request has accessed the table by key.
   bool is_accessed() const { return is_accessed_; }

@@ -7,7 +7,6 @@
 
 #include "sim/cluster/placement.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -16,8 +15,6 @@ struct KeySchemeConfig {
   std::size_t scheme{0};  ///< key scheme: 0 for simple keys, 1 for composite keys
   std::uint32_t sort_keys{100};
   bool is_composite_key() const { return scheme == 1; }
-
-  SHARDSIM_ALIAS(bool composite() const, is_composite_key())
 };
 /// Declares the store's `key_scheme` setting.
 void describe_key_scheme(KeySchemeConfig& config, Fields& settings);
@@ -72,22 +69,6 @@ class KeyScheme {
   /// The inverse of adapt_placement_to_record_keys().
   std::shared_ptr<const Placement> unwrap_placement(
       const std::shared_ptr<const Placement>& placement) const;
-
-  SHARDSIM_ALIAS(KeyScheme drawn_anew(std::uint64_t seed) const, with_hash_seed(seed))
-  SHARDSIM_ALIAS(std::shared_ptr<const Placement> whole(const std::shared_ptr<const Placement>& p)
-                     const,
-                 adapt_placement_to_record_keys(p))
-  SHARDSIM_ALIAS(std::shared_ptr<const Placement> of_partition_keys(
-                     const std::shared_ptr<const Placement>& p) const,
-                 unwrap_placement(p))
-  SHARDSIM_ALIAS(std::uint64_t collection(std::uint64_t position) const,
-                 partition_key_index_at(position))
-  SHARDSIM_ALIAS(std::uint64_t last_of(std::uint64_t partition_key_index) const,
-                 last_position_under_partition_key(partition_key_index))
-  SHARDSIM_ALIAS(static KeyScheme in_collections(std::uint64_t n), with_partition_key_count(n))
-  SHARDSIM_ALIAS(static KeyScheme in_parts(std::uint64_t n, int bits), with_hash_prefix(n, bits))
-  SHARDSIM_ALIAS(bool composite() const, is_composite_key())
-  SHARDSIM_ALIAS(static KeyScheme whole_keys(), partition_by_whole_key())
 
  private:
   explicit KeyScheme(std::uint64_t collections) : collections_(collections) {}

@@ -11,7 +11,6 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/placement.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -99,8 +98,6 @@ struct RebalanceConfig {
   /// Whether the balancer evaluates partition loads and sizes every `interval`.
   bool is_periodic() const { return by != BalanceBy::membership || split.on || merge.on; }
   void describe(Fields& settings);
-
-  SHARDSIM_ALIAS(bool looks() const, is_periodic())
 };
 
 /// A warning if kMaxChunksInFlight keeps a stream over the cluster's longest link below both its

@@ -9,7 +9,6 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_views.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -69,17 +68,6 @@ class ReplicaChoice {
   double score_at_node(NodeId self, NodeId replica, const NodeViews& views) const;
   /// Whether the lowest score of all candidates wins, and on a tie the first from a random start.
   bool compares_all_replicas() const;
-
-  using Places SHARDSIM_ALIAS_OF(Indices);
-  SHARDSIM_ALIAS(static bool watches(std::size_t strategy), needs_node_load_estimates(strategy))
-  SHARDSIM_ALIAS(bool informed() const, compares_replica_scores())
-  SHARDSIM_ALIAS(bool coordinator(const Attempt& attempt, const ReplicaSet& replicas,
-                                  NodeId& chosen) const,
-                 choose_coordinator(attempt, replicas, chosen))
-  SHARDSIM_ALIAS(Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas,
-                                  std::size_t count, const NodeViews& views) const,
-                 choose_read_replicas(self, draws, replicas, count, views))
-  SHARDSIM_ALIAS(static std::span<const Option> options(), replica_policy_options())
 
  private:
   template <class Score>

@@ -18,7 +18,6 @@
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
@@ -162,10 +161,6 @@ struct ReplicationConfig {
   bool reads_wait_for_all() const {
     return read_level == QuorumLevel::count && read_quorum >= replicas;
   }
-
-  SHARDSIM_ALIAS(bool in_copysets() const, uses_copysets())
-  SHARDSIM_ALIAS(bool majority_commits() const, commits_on_majority())
-  SHARDSIM_ALIAS(bool leaderless() const, is_leaderless())
 };
 void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
                           Fields& settings);
@@ -227,15 +222,6 @@ class StoreConfig {
   /// Whether the config changes the failure detection time, which its failovers do not wait for.
   bool failover_ignores_detector() const { return failover_ignores_detector_; }
 
-  SHARDSIM_ALIAS(std::unique_ptr<Placement> place(const PlacementInput& input) const,
-                 build_placement(input))
-  SHARDSIM_ALIAS(PlacementSize size(const PlacementInput& input) const, placement_size(input))
-  SHARDSIM_ALIAS(std::shared_ptr<const ShardList> listed() const, initial_shard_list())
-  SHARDSIM_ALIAS(std::vector<std::string> objections(const ClusterConfig& cluster) const,
-                 validation_errors(cluster))
-  SHARDSIM_ALIAS(UnmodelledFaults unmodelled() const, unsupported_faults())
-  SHARDSIM_ALIAS(const PlacementStrategy& strategy() const, placement_strategy())
-
  private:
   std::span<const PlacementStrategy* const> placements_;
   std::vector<Option> options_;
@@ -250,15 +236,5 @@ class StoreConfig {
   bool failover_ignores_detector_{};
   std::uint32_t cores_per_node_{1};  ///< as configured; a pilot run has more
 };
-
-SHARDSIM_ALIAS(inline void describe_leaders(LeaderConfig& config, std::uint32_t copies,
-                                            Fields& settings),
-               describe_leader_election_settings(config, copies, settings))
-SHARDSIM_ALIAS(inline void describe_primary(LeaderConfig& config, std::uint32_t copies,
-                                            Fields& settings),
-               describe_primary_backup_settings(config, copies, settings))
-SHARDSIM_ALIAS(inline void describe_repair(RepairConfig& config, std::uint32_t replicas,
-                                           std::uint32_t replicas_per_read, Fields& settings),
-               describe_repair_settings(config, replicas, replicas_per_read, settings))
 
 }  // namespace shardsim

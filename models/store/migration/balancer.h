@@ -13,7 +13,6 @@
 #include "models/store/config/rebalance_config.h"
 #include "models/store/records/table_view.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -61,17 +60,6 @@ class Balancer {
   /// The fraction of replica moves that were later undone; see
   /// MoveHistory::undone_load_transfer_fraction().
   double undone_move_fraction() const { return history_.undone_load_transfer_fraction(); }
-
-  SHARDSIM_ALIAS(std::optional<PlannedEpoch> look(bool idle), plan_rebalancing(idle))
-  SHARDSIM_ALIAS(void note(const std::vector<MoveReason>& flows),
-                 record_placement_strategy_moves(flows))
-  SHARDSIM_ALIAS(bool plans() const, has_planner())
-  SHARDSIM_ALIAS(bool samples() const, needs_key_samples())
-  SHARDSIM_ALIAS(void sample(const Key& key, PartitionId partition, Duration work),
-                 sample_request(key, partition, work))
-  SHARDSIM_ALIAS(std::optional<PlannedEpoch> evaluate(bool idle), plan_rebalancing(idle))
-  SHARDSIM_ALIAS(PlannedEpoch plan_members(const Membership& next), plan_membership_change(next))
-  SHARDSIM_ALIAS(double thrash() const, undone_move_fraction())
 
  private:
   friend class PlanningRound;

@@ -17,7 +17,6 @@
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/permits.h"
 #include "sim/engine/process.h"
@@ -88,17 +87,6 @@ class Rebalancer {
 
   /// This table's part of each membership change and planner's round.
   const std::vector<RebalanceOperation>& migration_log() const { return log_; }
-
-  SHARDSIM_ALIAS(bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& to),
-                 must_forward_write(key, record, node, to))
-  SHARDSIM_ALIAS(bool moving() const, is_migrating())
-  SHARDSIM_ALIAS(ReplicaSet holders(const Key& key, const ReplicaSet& before) const,
-                 current_replicas(key, before))
-  SHARDSIM_ALIAS(void begin(PlannedEpoch planned), begin_migration(std::move(planned)))
-  SHARDSIM_ALIAS(Task<Epoch> move(), run_migration())
-  SHARDSIM_ALIAS(void interrupt(), interrupt_migration())
-  SHARDSIM_ALIAS(void give_up(NodeId node, bool gone), set_node_dead(node, gone))
-  SHARDSIM_ALIAS(const std::vector<RebalanceOperation>& log() const, migration_log())
 
  private:
   friend class ChunkSenders;

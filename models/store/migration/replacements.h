@@ -8,7 +8,6 @@
 #include "models/store/config/store_config.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system_report.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -45,9 +44,6 @@ class Replacements {
   void record_completed_migration(const Membership& new_membership);
   /// Empty unless `replace_after` is set or a disk was lost.
   std::optional<ReplacementReport> report() const;
-
-  SHARDSIM_ALIAS(bool given_up(NodeId node) const, is_declared_dead(node))
-  SHARDSIM_ALIAS(void moved(const Membership& now), record_completed_migration(now))
 
  private:
   struct Absence {

@@ -4,7 +4,6 @@
 
 #include "models/store/config/key_scheme.h"
 #include "models/store/records/keys.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -59,18 +58,6 @@ class Collections {
     return std::uint64_t{1} << (bits_ - 1);
   }
 
-  SHARDSIM_ALIAS(constexpr Key in(std::uint64_t partition_key_index, std::uint64_t record) const,
-                 record_key_under_partition_key(partition_key_index, record))
-  SHARDSIM_ALIAS(constexpr std::uint64_t anywhere(std::uint64_t common) const,
-                 partition_key_index_of_value(common))
-  SHARDSIM_ALIAS(constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts)
-                     const,
-                 first_partition_key_of_salt(salt, salts))
-  SHARDSIM_ALIAS(constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
-                                                std::uint64_t salts) const,
-                 salted_partition_key_index(common, salt, salts))
-  SHARDSIM_ALIAS(constexpr std::uint64_t opening() const, time_prefixed_partition_key_at_start())
-
  private:
   std::uint32_t bits_;
 };
@@ -91,7 +78,5 @@ class KeysInCollections final : public Keys {
   const Workload& workload_;
   Collections collections_;
 };
-
-SHARDSIM_ALIAS(constexpr std::uint64_t spread_bits(std::uint64_t value), hash_integer(value))
 
 }  // namespace shardsim

@@ -4,7 +4,6 @@
 
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -29,10 +28,6 @@ struct Route {
   std::uint32_t epoch{UINT32_MAX};  ///< placement epoch of the last refresh_replicas()
   PartitionId partition{};
   ReplicaSet replicas{};  ///< nodes that hold the record now, in preference order
-
-  SHARDSIM_ALIAS(void look_up(), refresh_replicas())
-  SHARDSIM_ALIAS(bool leads_to(const Table& other, const Key& record) const,
-                 is_for_record(other, record))
 };
 
 /// A request at its coordinator, the node to which the client sent it. A system executes the
@@ -41,10 +36,7 @@ struct Route {
 struct CoordinatedRequest {
   Attempt* attempt{};
   const Route* route{};  ///< route of the key by which the client chose the coordinator
-  union {
-    NodeId coordinator{};
-    NodeId at;  ///< compatibility alias
-  };
+  NodeId coordinator{};
   std::uint16_t step{};  ///< index of this table operation within the request
   /// How many records the operation reads or writes, all of one partition.
   std::uint16_t records{1};
@@ -62,10 +54,6 @@ struct CoordinatedRequest {
     next.records = step_record_count;
     return next;
   }
-
-  SHARDSIM_ALIAS(DrawKey draws(std::uint16_t replica = 0) const, random_draw_key(replica))
-  SHARDSIM_ALIAS(CoordinatedRequest next_step(std::uint16_t step_record_count = 1) const,
-                 for_next_table_operation(step_record_count))
 };
 
 /// A write of one record, or of several records in one partition; see Table::put().
@@ -86,9 +74,5 @@ inline Attempt background_attempt_of(Attempt attempt) {
   attempt.holds_transaction_lock = false;
   return attempt;
 }
-
-using Home SHARDSIM_ALIAS_OF(Route);
-using Call SHARDSIM_ALIAS_OF(CoordinatedRequest);
-using Outcome SHARDSIM_ALIAS_OF(Reply);
 
 }  // namespace shardsim

@@ -9,7 +9,6 @@
 #include "models/store/records/keys.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -30,12 +29,6 @@ class CreatedPartitions {
                                                    const Membership& members);
   /// Creates a partition for each of these partition keys.
   void create_partitions(std::span<const Key> partition_keys);
-
-  SHARDSIM_ALIAS(std::shared_ptr<const Placement> place(std::span<const Placement::Piece> pieces,
-                                                        const Membership& members),
-                 build_placement(pieces, members))
-  SHARDSIM_ALIAS(void create(std::span<const Key> partition_keys),
-                 create_partitions(partition_keys))
 
  private:
   class Map;

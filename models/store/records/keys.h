@@ -15,7 +15,6 @@
 #include "sim/cluster/identified_keys.h"
 #include "sim/cluster/placement.h"
 #include "sim/cluster/workload.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -119,11 +118,6 @@ class KeySample {
     }
     return keys;
   }
-
-  template <class F>
-  SHARDSIM_ALIAS(void each(std::size_t max_keys, F&& f) const,
-                 for_each_key(max_keys, std::forward<F>(f)))
-  SHARDSIM_ALIAS(std::vector<Key> take(std::size_t max_keys) const, sampled_keys(max_keys))
 
  private:
   struct Stride {

@@ -15,7 +15,6 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_report.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/units.h"
 
@@ -34,8 +33,6 @@ struct Epoch {
   const std::shared_ptr<const Placement>& planned_placement() const {
     return goal ? goal : placement;
   }
-
-  SHARDSIM_ALIAS(const std::shared_ptr<const Placement>& made() const, planned_placement())
 };
 
 /// The next epoch of a table, and the log entry for the migration to it.

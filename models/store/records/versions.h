@@ -11,7 +11,6 @@
 #include "models/store/records/overwrite_log.h"
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -85,12 +84,6 @@ class VersionLog {
     return newest_.size() * sizeof(VersionRecord) + older_.size() * sizeof(*older_.begin());
   }
 
-  SHARDSIM_ALIAS(static Index number(const Key& key), record_index_of(key))
-  SHARDSIM_ALIAS(bool displaces(const Key& key) const, would_evict_under_replicated(key))
-  SHARDSIM_ALIAS(void forget_if_complete(Index record_index, const VersionRecord& record),
-                 prune_if_fully_replicated(record_index, record))
-  SHARDSIM_ALIAS(std::size_t bytes() const, memory_bytes())
-
  private:
   const VersionRecord& record_evicted_from_ring(Index record_index) const;
   bool is_under_replicated(const VersionRecord& record) const;
@@ -126,8 +119,6 @@ class KeyIndex {
   /// Prefetches the memory that find() will read.
   void prefetch(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask_]); }
   std::size_t memory_bytes() const { return slots_.capacity() * sizeof(Slot); }
-
-  SHARDSIM_ALIAS(std::size_t bytes() const, memory_bytes())
 
  private:
   static constexpr std::size_t kMaxProbes = 64;
@@ -239,18 +230,6 @@ class Versions {
   void keep_versions_only_on(Index record, std::span<const NodeId> retained_nodes);
   /// The memory that all records and indexes take.
   Bytes memory() const;
-
-  static constexpr std::size_t kMostLogCopies SHARDSIM_ALIAS_OF(kMaxLogReplicas);
-  SHARDSIM_ALIAS(Version held(Index record, NodeId node) const, version_on_node(record, node))
-  SHARDSIM_ALIAS(void withdraw(Index record, Version version, Version previous),
-                 roll_back_write(record, version, previous))
-  SHARDSIM_ALIAS(bool withdrawn(Version version) const, is_rolled_back(version))
-  SHARDSIM_ALIAS(bool forgets() const, is_pruning_enabled())
-  SHARDSIM_ALIAS(void lose(NodeId node), drop_versions_on_node(node))
-  SHARDSIM_ALIAS(void keep_only(Index record, std::span<const NodeId> keep),
-                 keep_versions_only_on(record, keep))
-  SHARDSIM_ALIAS(Version acknowledged(Index record) const, newest_acknowledged_version(record))
-  SHARDSIM_ALIAS(Time acknowledged_at(Index record) const, last_acknowledgment_time(record))
 
  private:
   /// An overflow entry for a holder that does not fit in the VersionRecord.

@@ -8,7 +8,6 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -40,7 +39,7 @@ class AcknowledgmentListener {
 /// Times are taken at the coordinator, as in PBS (Bailis et al., VLDB 2012). A client sees the
 /// acknowledgment later and starts its read earlier, so every read that is stale for a client is
 /// counted. A read counts even if its client has timed out.
-class ConsistencyObserver : public CountedByCluster {
+class ConsistencyObserver {
  public:
   enum class Sessions : std::uint8_t { none, of_clients, of_zones };
   ConsistencyObserver(Versions& versions, Sessions sessions, RunHistory* history = nullptr)
@@ -66,15 +65,6 @@ class ConsistencyObserver : public CountedByCluster {
 
   const ConsistencyCounters& counters() const { return counters_; }
   ConsistencyCounters& counters() { return counters_; }
-
-  SHARDSIM_ALIAS(Expected read_begins(const Request& request, Versions::Index record, Time now)
-                     const,
-                 min_versions_for_fresh_read(request, record, now))
-  SHARDSIM_ALIAS(Duration read_answers(const Request& request, const Key& key,
-                                       const Expected& expected, Version found, Time now),
-                 record_read_staleness(request, key, expected, found, now))
-  SHARDSIM_ALIAS(void write_acknowledged(Versions::Index record, Version version, Time now),
-                 record_acknowledged_write(record, version, now))
 
  private:
   std::uint64_t session_and_record_map_key(const Request& request, Versions::Index record) const;

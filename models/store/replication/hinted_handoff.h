@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "models/store/replication/replica_work.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/permits.h"
 
 namespace shardsim {
@@ -69,24 +68,6 @@ class HintedHandoff final : public ReplicaWork {
   void report(RepairReport& report) const;
   /// Whether hints are pending for a node that is up.
   bool has_deliverable_hints() const;
-
-  SHARDSIM_ALIAS(ReplicaSet healthy(NodeId self, const Key& key, const ReplicaSet& replicas) const,
-                 sloppy_replicas(self, key, replicas))
-  template <class Observer>
-  SHARDSIM_ALIAS(bool stand_in(Observer by, const Key& key, const ReplicaSet& replicas,
-                               std::size_t n, NodeId& node) const,
-                 find_fallback(by, key, replicas, n, node))
-  SHARDSIM_ALIAS(bool on() const, is_enabled())
-  SHARDSIM_ALIAS(bool sloppy() const, uses_sloppy_quorum())
-  SHARDSIM_ALIAS(bool makes_hint(NodeId target), should_store_hint(target))
-  SHARDSIM_ALIAS(Process write(ReplicaRequest request, NodeId target, Version version,
-                               Join<Reply>::Branch quorum),
-                 write_to_fallback(request, target, version, std::move(quorum)))
-  SHARDSIM_ALIAS(Version held(Versions::Index record, NodeId holder) const,
-                 newest_hinted_version(record, holder))
-  SHARDSIM_ALIAS(std::vector<Version> held_anywhere() const, newest_hinted_versions())
-  SHARDSIM_ALIAS(void disk_lost(NodeId holder), drop_hints_on_disk_loss(holder))
-  SHARDSIM_ALIAS(bool delivering() const, has_deliverable_hints())
 
  private:
   struct Hint {

@@ -12,7 +12,6 @@
 #include "models/store/replication/replica_log.h"
 #include "models/store/shards/shards.h"
 #include "sim/cluster/counters.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 
@@ -57,8 +56,6 @@ struct ReplicaGroup {
     while (i < members.size() && members[i] != node) ++i;
     return i;
   }
-
-  SHARDSIM_ALIAS(std::size_t place_of(NodeId node) const, index_of(node))
 };
 
 /// Tracks each group's leader and simulates terms and elections (Raft, sections 5.2 and 5.4.1).
@@ -70,7 +67,7 @@ struct ReplicaGroup {
 /// count from the leader's loss, or from its detection (see Failover), so it may finish
 /// immediately. Votes take the topology's latency. During a network partition, only members that
 /// the candidate can reach vote, and a leader without a majority steps down.
-class Leadership : public CountedByCluster {
+class Leadership {
  public:
   /// Calls `on_new_leader(group)` when a group has a new leader, and for every group at the start
   /// of an epoch.
@@ -154,27 +151,6 @@ class Leadership : public CountedByCluster {
   ElectionCounters counters() const;
   /// Leader imbalance (max/mean of keys led per node), estimated from a key sample.
   double leader_imbalance() const;
-
-  SHARDSIM_ALIAS(bool in_office(const ReplicaGroup& group) const, has_active_leader(group))
-  SHARDSIM_ALIAS(bool hand_back(std::uint32_t replica_group),
-                 restore_preferred_leader(replica_group))
-  SHARDSIM_ALIAS(void refresh(), refresh_replica_groups_for_epoch())
-  SHARDSIM_ALIAS(void learn(const Located& where, NodeId node), update_cached_leader(where, node))
-  SHARDSIM_ALIAS(bool leader(const Located& where, NodeId& node) const, find_leader(where, node))
-  SHARDSIM_ALIAS(std::size_t within_lease(const ReplicaSet& members) const,
-                 count_members_within_leader_lease(members))
-  SHARDSIM_ALIAS(Time confirm(std::uint32_t replica_group),
-                 leadership_confirmation_time(replica_group))
-  SHARDSIM_ALIAS(Elected elected(std::uint32_t replica_group), await_election(replica_group))
-  SHARDSIM_ALIAS(static std::size_t majority(std::size_t members), majority_size(members))
-  SHARDSIM_ALIAS(double balance() const, leader_imbalance())
-  SHARDSIM_ALIAS(std::vector<std::uint32_t> lose_disk(NodeId node), handle_disk_loss(node))
-  SHARDSIM_ALIAS(std::uint32_t find(const Located& partition_location) const,
-                 find_replica_group(partition_location))
-  SHARDSIM_ALIAS(std::uint32_t find_or_add(const Located& partition_location),
-                 find_or_add_replica_group(partition_location))
-  SHARDSIM_ALIAS(std::uint32_t size() const, replica_group_count())
-  SHARDSIM_ALIAS(std::uint32_t generation() const, placement_epoch_count())
 
  private:
   struct GroupId {

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "models/store/replication/replica_work.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -45,9 +44,6 @@ class ReadRepair final : public ReplicaWork {
     /// Whether the replicas have returned different versions so far.
     bool differs() const { return read_ != nullptr && read_->differs(); }
 
-    SHARDSIM_ALIAS(Handle another() const, new_reference())
-    SHARDSIM_ALIAS(void found(NodeId node, Version version), record_returned_version(node, version))
-
    private:
     friend class ReadRepair;
     explicit Handle(Read* read) : read_(read) {}
@@ -68,13 +64,6 @@ class ReadRepair final : public ReplicaWork {
 
   std::uint64_t mismatched_read_count() const { return reads_that_differed_; }
   std::uint64_t repair_count() const { return repairs_; }
-
-  using Part SHARDSIM_ALIAS_OF(Handle);
-  SHARDSIM_ALIAS(Task<bool> mend(const Handle* handle), repair_stale_replicas(handle))
-  SHARDSIM_ALIAS(Handle watch(const ReplicaRequest& request, const Key& key),
-                 track_read(request, key))
-  SHARDSIM_ALIAS(std::uint64_t reads_that_differed() const, mismatched_read_count())
-  SHARDSIM_ALIAS(std::uint64_t repairs() const, repair_count())
 
  private:
   struct Answer {

@@ -9,7 +9,6 @@
 
 #include "models/store/records/versions.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -30,8 +29,6 @@ class CommitWait {
     committed_ = committed;
     if (process_) std::exchange(process_, {}).resume();
   }
-
-  SHARDSIM_ALIAS(void decide(bool committed), resume_with_outcome(committed))
 
  private:
   std::coroutine_handle<> process_{};
@@ -117,23 +114,6 @@ class ReplicaLog {
   /// leader contact at `last_leader_contact`. Earlier than `last_leader_contact` if the member
   /// lacks a committed entry.
   Time replica_up_to_date_as_of(std::uint64_t log_end_index, Time last_leader_contact) const;
-
-  SHARDSIM_ALIAS(std::uint64_t handed_on(std::size_t member) const,
-                 first_unforwarded_log_index(member))
-  SHARDSIM_ALIAS(std::uint64_t stored(std::size_t member) const, stored_end_index(member))
-  SHARDSIM_ALIAS(std::uint64_t acknowledged(std::size_t member) const,
-                 acknowledged_end_index(member))
-  SHARDSIM_ALIAS(std::uint64_t committed() const, committed_end_index())
-  SHARDSIM_ALIAS(void hold(std::uint64_t i, std::size_t member), mark_stored(i, member))
-  SHARDSIM_ALIAS(void lose(std::size_t member, std::size_t members, std::vector<LogEntry> newest),
-                 restore_entries_after_disk_loss(member, members, std::move(newest)))
-  SHARDSIM_ALIAS(Version visible(Version version, std::uint64_t upto, Time known) const,
-                 newest_readable_version(version, upto, known))
-  SHARDSIM_ALIAS(void forget_acknowledgements(), clear_acknowledgments())
-  SHARDSIM_ALIAS(Time fresh_until(std::uint64_t log_end_index, Time last_leader_contact) const,
-                 replica_up_to_date_as_of(log_end_index, last_leader_contact))
-  SHARDSIM_ALIAS(void trim(std::size_t member_count, Time cutoff_time),
-                 trim_old_committed_entries(member_count, cutoff_time))
 
  private:
   std::vector<LogEntry> entries_;

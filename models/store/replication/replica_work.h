@@ -10,7 +10,6 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/row_locks.h"
 #include "sim/cluster/wait_log.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -19,7 +18,7 @@ namespace shardsim {
 
 /// Base class of the components that send requests to replicas. Provides the table, the random
 /// streams, service-time draws, and the latency breakdown of replies.
-class ReplicaWork : public CountedByCluster {
+class ReplicaWork {
  public:
   ReplicaWork(Shards& shards, std::uint64_t seed)
       : shards_(shards),
@@ -240,45 +239,6 @@ class ReplicaWork : public CountedByCluster {
 
   void add_storage_read(Node::Job& job, NodeId node, std::uint64_t record, Bytes size);
   void add_storage_write(Node::Job& job, NodeId node, Versions::Index record, Bytes size);
-
-  SHARDSIM_ALIAS(bool has_heir(Versions::Index record, NodeId node, NodeId& to),
-                 find_new_owner(record, node, to))
-  SHARDSIM_ALIAS(Task<bool> pass_on(const ReplicaRequest& request, NodeId to, Version version),
-                 forward_write(request, to, version))
-  SHARDSIM_ALIAS(Network::Message send_question(const ReplicaRequest& request, Bytes size,
-                                                std::uint64_t& back),
-                 send_request(request, size, back))
-  SHARDSIM_ALIAS(static JobContext claiming(JobContext context), with_hedge_cancellation(context))
-  SHARDSIM_ALIAS(void reads(Node::Job& job, const ReplicaRequest& request, const Key& key),
-                 add_read_io(job, request, key))
-  SHARDSIM_ALIAS(void writes(Node::Job& job, const ReplicaRequest& request),
-                 add_write_io(job, request))
-  SHARDSIM_ALIAS(void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false),
-                 add_sequential_io(job, node, size, changes))
-  SHARDSIM_ALIAS(bool left_while_reading(NodeId node) const,
-                 node_left_cluster_during_disk_read(node))
-  SHARDSIM_ALIAS(static Reply joined_reply(const Join<Reply>& quorum), merge_quorum_replies(quorum))
-  SHARDSIM_ALIAS(static Reply failed(Joined how), quorum_failure_reply(how))
-  template <class Observer>
-  SHARDSIM_ALIAS(std::size_t believed_up(Observer by, const ReplicaSet& replicas) const,
-                 count_believed_up(by, replicas))
-  SHARDSIM_ALIAS(RandomBits network_chance(const ReplicaRequest& request,
-                                           DrawFor what = DrawFor::operation) const,
-                 network_random_bits(request, what))
-  SHARDSIM_ALIAS(Duration work(const Durations& service, const ReplicaRequest& request,
-                               DrawFor what = DrawFor::operation) const,
-                 draw_service_time(service, request, what))
-  SHARDSIM_ALIAS(Duration work_on(std::uint64_t n, const Durations& service,
-                                  const ReplicaRequest& request, DrawFor what = DrawFor::operation)
-                     const,
-                 draw_total_service_time(n, service, request, what))
-  SHARDSIM_ALIAS(std::uint64_t work_chance(const ReplicaRequest& request, DrawFor what) const,
-                 service_time_random_bits(request, what))
-  SHARDSIM_ALIAS(void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size),
-                 add_storage_read(job, node, record, size))
-  SHARDSIM_ALIAS(void writes_stored(Node::Job& job, NodeId node, Versions::Index record,
-                                    Bytes size),
-                 add_storage_write(job, node, record, size))
 
  private:
   void add_stream_io(Node::Job& job, NodeId node, Bytes size, bool modifies_data);

@@ -8,7 +8,6 @@
 #include "models/store/replication/read_targets.h"
 #include "models/store/replication/replica_work.h"
 #include "models/store/replication/shared_messages.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -73,9 +72,6 @@ class Replication : public ReplicaWork {
   virtual bool recovering() const { return false; }
   /// Adds the scheme's own counters to the report.
   virtual void report([[maybe_unused]] SystemReport& report) const {}
-
-  SHARDSIM_ALIAS(SharedMessages& messages(), message_batcher())
-  SHARDSIM_ALIAS(const ConsistencyCounters& consistency() const, consistency_counters())
 
  protected:
   /// The node that keeps the record's row lock: its leader, or kNoNode in a scheme without leaders.

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "models/store/replication/replica_work.h"
-#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -49,9 +48,6 @@ class SharedMessages final : public ReplicaWork {
     /// The number of records in the batched message.
     std::uint32_t records() const { return message_->request.records; }
 
-    SHARDSIM_ALIAS(Wait job(), await_job())
-    SHARDSIM_ALIAS(Wait answer(Bytes value), await_reply(value))
-
    private:
     friend class SharedMessages;
     Slot(Message* message, const Key& key, Bytes size)
@@ -75,14 +71,6 @@ class SharedMessages final : public ReplicaWork {
   /// Otherwise the caller handles durability, as a leader does.
   Slot reserve_batch_slot(const ReplicaRequest& request, const Key& key,
                           const Durations& service_times, bool replicates = false);
-
-  using Place SHARDSIM_ALIAS_OF(Slot);
-  SHARDSIM_ALIAS(Slot place(const ReplicaRequest& request, const Key& key, const Durations& cost,
-                            bool replicates = false),
-                 reserve_batch_slot(request, key, cost, replicates))
-  SHARDSIM_ALIAS(bool collecting() const, is_batching())
-  SHARDSIM_ALIAS(void collect(), begin_batch())
-  SHARDSIM_ALIAS(void send(), send_batches())
 
  private:
   struct Message {

@@ -22,7 +22,6 @@
 #include "models/store/records/versions.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -180,49 +179,6 @@ class Shards {
   void create_partitions(std::span<const Key> records);
   /// Whether no migration is in progress.
   bool is_rebalancing_idle() const;
-
-  // For released programs: the subrequests of a scan that reads one live replica of each partition.
-  // The functions return false if a partition has none. Table::read() plans its own subrequests.
-  struct ScanPart {
-    NodeId node{};
-    std::uint32_t rows{};
-    std::uint32_t places{1};  ///< number of seeks on the node
-    std::uint16_t core{Node::Job::kAnyCore};
-    bool is_point_read{};
-    PartitionId partition{};  ///< 0 unless subrequests are per partition
-  };
-  struct ScanOrigin {
-    NodeId coordinator{};
-    const ReplicaChoice* choice{};  ///< null for the first live replica
-    const NodeViews* views{};
-    std::uint64_t random_bits{};
-  };
-  bool plan_scan_subrequests(const ScanOrigin& origin, const Key& first_key, const Key& last_key,
-                             std::uint32_t rows, std::vector<ScanPart>& parts) const;
-  bool plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key> seek_keys,
-                            std::uint32_t rows, std::vector<ScanPart>& parts) const;
-  bool plan_multi_range_scan(const ScanOrigin& origin, std::span<const Interval> ranges,
-                             std::uint32_t rows, std::vector<ScanPart>& parts) const;
-  SHARDSIM_ALIAS(bool plan_scan_subrequests(NodeId self, const Key& first, const Key& last,
-                                            std::uint32_t rows, std::vector<ScanPart>& parts) const,
-                 plan_scan_subrequests(ScanOrigin{self}, first, last, rows, parts))
-  SHARDSIM_ALIAS(bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                                 std::vector<ScanPart>& parts) const,
-                 plan_scan_subrequests(ScanOrigin{self}, first, last, rows, parts))
-
-  static constexpr double kMostCounted SHARDSIM_ALIAS_OF(kMaxCountedKeys);
-  SHARDSIM_ALIAS(static bool shares_will_do(double keys, double replicas),
-                 can_estimate_storage_from_hash_ranges(keys, replicas))
-  SHARDSIM_ALIAS(std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const,
-                 lost_write_count(kept_for_others))
-  SHARDSIM_ALIAS(double without_replica_fraction() const, unavailable_key_fraction())
-  SHARDSIM_ALIAS(bool idle() const, is_rebalancing_idle())
-  SHARDSIM_ALIAS(bool closed_loop() const, has_closed_loop_clients())
-  SHARDSIM_ALIAS(std::vector<HeldCopy> copies_of(const Key& key) const, replica_versions_of(key))
-  SHARDSIM_ALIAS(ServiceConfig& costs(), service_times())
-  SHARDSIM_ALIAS(TableWork& work(), work_counters())
-  SHARDSIM_ALIAS(const TableWork& work() const, work_counters())
-  SHARDSIM_ALIAS(std::uint32_t epoch() const, membership_epoch_number())
 
  private:
   friend class Migrations;

@@ -100,10 +100,8 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
   };
   const auto usage = [](auto& t) { return NumberCell{"", t.used, t.letters, false}; };
   if (csv) {
-    add({"remedies"}, [](RemedyTrial t) {
-      for (std::string& name : t.remedies) name = csv_change_name(name);
-      return t.remedies.empty() ? "as it is" : trial_name(t);
-    });
+    add({"remedies"},
+        [](const RemedyTrial& t) { return t.remedies.empty() ? "as it is" : trial_name(t); });
     add({"of the limit"}, usage);
     add({"breaks first"}, [&](auto& t) {
       const std::string& metric = advice.objective[t.nearest].metric;

@@ -61,9 +61,6 @@ class CandidateChanges {
 /// The name of a trial with these changes: "a + b", or "unchanged".
 std::string name_of_changes(const std::vector<std::string>& names);
 
-/// The name of a change in --format csv output, which keeps its released wording.
-std::string csv_change_name(const std::string& name);
-
 /// Changes aimed at the bottleneck of a run of the config's first point, the most promising first.
 /// They follow from the run's metrics, such as which node was slow and why requests failed. Those
 /// that the system itself offers (SystemAdvice::candidate_changes()) are not among them.

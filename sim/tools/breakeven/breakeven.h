@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
@@ -91,10 +90,5 @@ nlohmann::ordered_json breakeven_json(const BreakevenMap& map);
 
 /// The input of format_search_report_file(), with each design and value as a point of a sweep.
 nlohmann::ordered_json breakeven_report(const ConfigFile& config, const BreakevenMap& map);
-
-inline constexpr auto& breakeven_of SHARDSIM_ALIAS_OF(find_crossovers);
-inline constexpr auto& values_along SHARDSIM_ALIAS_OF(setting_grid_values);
-inline constexpr auto& setting_option SHARDSIM_ALIAS_OF(format_setting_assignment);
-using Turn SHARDSIM_ALIAS_OF(Crossover);
 
 }  // namespace shardsim

@@ -1,7 +1,5 @@
 #pragma once
 
-#include "sim/engine/alias.h"
-
 namespace shardsim {
 
 /// Makes Ctrl-C and SIGTERM end the process at once, with exit status 130 or 143, after a message
@@ -24,11 +22,6 @@ class GracefulInterrupt {
   bool was_signal_received() const;
   /// The exit status for the signal, 130 or 143; 0 if there was none.
   int status() const;
-
-  SHARDSIM_ALIAS(bool asked() const, was_signal_received())
 };
-
-using EndsByItself SHARDSIM_ALIAS_OF(GracefulInterrupt);
-inline constexpr auto& end_on_interrupt SHARDSIM_ALIAS_OF(exit_on_interrupt);
 
 }  // namespace shardsim

@@ -177,7 +177,7 @@ class ConfigRun {
       finished.throughput = runs[0].throughput;
       assessment = assess(config_, runs, {}, warnings_);
       finished.assessment = json_text(caveats_json(assessment));
-      finished.doubts = to_doubts(assessment.warnings);
+      finished.warnings = assessment.warnings;
       finished.question = config_.question;
       if (scenario.study() == nullptr)
         finished.setup = json_text(setup_json(config_, runs[0].metrics));
@@ -261,7 +261,7 @@ class ConfigRun {
           options.csv.clear();
         }
       }
-      options.doubts = to_doubts(warnings_);
+      options.warnings = warnings_;
       if (progress.is_on() && cost_.time.is_long()) {
         options.so_far = [&](const std::string& answer) {
           progress.print_message((config_.challenges.empty()

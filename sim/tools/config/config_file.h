@@ -9,7 +9,6 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
-#include "sim/engine/alias.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/settings/expectations.h"
 #include "sim/tools/settings/sweep_points.h"
@@ -121,13 +120,6 @@ struct ConfigFile {
   /// The relative path from `base_of_relative_path` to `folder`. Results store it, so that they can
   /// be rerun after both folders have moved together.
   std::string folder_from(const std::filesystem::path& base_of_relative_path) const;
-
-  SHARDSIM_ALIAS(Scenario experiment(std::size_t point) const, scenario(point))
-  SHARDSIM_ALIAS(std::shared_ptr<const Scenario> known_experiment(std::size_t point) const,
-                 known_scenario(point))
-  SHARDSIM_OLD_NAME("requested_metrics()") std::vector<std::string> named_metrics() const;
-  SHARDSIM_ALIAS(RankingCriteria demands() const, ranking_criteria())
-  SHARDSIM_ALIAS(bool recommends() const, is_seed_count_set_by_ranking())
 };
 
 /// Reads a config or a result file. Throws UsageError with all distinct errors.
@@ -161,8 +153,5 @@ void set_default_config_name(const std::string& file, JsonValue& config);
 /// Sets the source location of a problem: the "file:line" or the option of its setting or, if the
 /// config omits the setting, of the nearest enclosing section.
 Problem with_source_location(Problem problem, const JsonValue& config, const std::string& file);
-
-inline constexpr auto& located SHARDSIM_ALIAS_OF(with_source_location);
-inline constexpr auto& give_default_name SHARDSIM_ALIAS_OF(set_default_config_name);
 
 }  // namespace shardsim

@@ -8,7 +8,6 @@
 #include "sim/config/explain.h"
 #include "sim/config/json_value.h"
 #include "sim/config/setting_hints.h"
-#include "sim/engine/alias.h"
 #include "sim/scenario/registries.h"
 #include "sim/scenario/scenario.h"
 
@@ -44,8 +43,6 @@ class KnownSettings {
   /// "KV-Store", and turns percentages into numbers.
   void respell(JsonValue& value, const std::string& pointer) const;
 
-  SHARDSIM_ALIAS(const SettingHints& signposts() const, hints_)
-
  private:
   void insert_default_operation_mix(JsonValue& config, std::string_view setting_pointer) const;
 
@@ -66,9 +63,6 @@ class KnownMetrics {
   /// Like validate(), but accepts metrics of operations that the workload lacks.
   std::string validate_name(const std::string& metric) const;
 
-  SHARDSIM_ALIAS(std::string objection(const std::string& metric) const, validate(metric))
-  SHARDSIM_ALIAS(std::string unknown(const std::string& metric) const, validate_name(metric))
-
  private:
   std::vector<std::string> metrics_;  ///< the JSON pointers of the metrics
   /// The systems and studies whose metrics are in metrics_ already.
@@ -79,7 +73,5 @@ class KnownMetrics {
   /// The operations for which some point's workload has requests.
   std::set<std::string> requested_;
 };
-
-using NamedMetrics SHARDSIM_ALIAS_OF(KnownMetrics);
 
 }  // namespace shardsim

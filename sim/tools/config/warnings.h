@@ -29,20 +29,4 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
 /// The warnings, without the notes, as a JSON list of { "setting", "text", "point" }.
 std::string warnings_json(std::span<const ConfigWarning> warnings);
 
-// Compatibility: the released members Result::doubts and SweepOptions::doubts are lists of Doubt,
-// so the type must be complete here. sim/compat/released_forms.cpp implements it.
-struct Finding {
-  using Kind = Problem::Kind;
-  Kind kind{Kind::note};
-  std::string pointer{};
-  std::string text{};
-};
-struct Doubt : ConfigWarning {
-  Doubt(const Problem& problem = {}, Selection at = {});
-  Finding finding;   ///< a copy of the problem
-  std::string said;  ///< its text()
-};
-std::vector<Doubt> to_doubts(std::span<const ConfigWarning> warnings);
-std::vector<ConfigWarning> to_warnings(std::span<const Doubt> doubts);
-
 }  // namespace shardsim

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
 #include "sim/tools/measurements/measurements.h"
@@ -144,17 +143,6 @@ MeasuredLatency add_pause_delays(const MeasuredLatency& pause_free_latency, doub
 /// The write-ahead log parameters that cause this mean write wait under Poisson arrivals.
 CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
                                           double half_width_us);
-
-SHARDSIM_ALIAS(inline void calibrate_service_time_cv(const std::vector<MeasuredLoad>& loads,
-                                                     std::uint32_t cores,
-                                                     const Registries& /*unused*/, bool find_pauses,
-                                                     CalibratedCosts& costs, CalibratedWork& work),
-               calibrate_service_time_cv(loads, cores, find_pauses, costs, work))
-SHARDSIM_ALIAS(inline void calibrate_write_ahead_log(const std::vector<MeasuredLoad>& loads,
-                                                     std::uint32_t cores,
-                                                     const Registries& /*unused*/,
-                                                     CalibratedCosts& costs),
-               calibrate_write_ahead_log(loads, cores, costs))
 
 // Scans (scan_costs.cpp).
 

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/records/column_roles.h"
 #include "sim/records/number_column.h"
 #include "sim/records/skipped_rows.h"
@@ -116,23 +115,6 @@ class MeasuredTable {
   std::string column_names_text() const;
   /// Describes the assumed latency unit; empty if the column's name states it.
   std::string assumed_latency_unit_note() const;
-
-  SHARDSIM_ALIAS(bool statements() const, is_pg_stat_statements())
-  SHARDSIM_ALIAS(double moment(), timestamp_s())
-  SHARDSIM_ALIAS(bool has_spans() const, rows_are_time_intervals())
-  SHARDSIM_ALIAS(double time(Role role, double default_unit_s = 0) const,
-                 duration_s(role, default_unit_s))
-  SHARDSIM_ALIAS(double processor_s() const, cpu_time_s())
-  SHARDSIM_ALIAS(double kib() const, size_kib())
-  SHARDSIM_ALIAS(bool since_1970() const, has_unix_timestamps())
-  SHARDSIM_ALIAS(std::string names() const, column_names_text())
-  SHARDSIM_ALIAS(bool is_total() const, is_summary_row())
-  SHARDSIM_ALIAS(bool is_measurement() const, has_latency_or_cpu_columns())
-  SHARDSIM_ALIAS(std::string assumed_unit() const, assumed_latency_unit_note())
-  SHARDSIM_ALIAS(bool next(), read_next_row())
-  SHARDSIM_ALIAS(bool has(Role role) const, has_column(role))
-  SHARDSIM_ALIAS(const std::string& name(Role role) const, column_name(role))
-  SHARDSIM_ALIAS(void check_columns() const, throw_if_columns_unusable())
 
  private:
   struct Column {

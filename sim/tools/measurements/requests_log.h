@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/tools/measurements/measurements.h"
 
 namespace shardsim {
@@ -26,8 +25,6 @@ struct RequestsLog {
 
   /// The index of an operation, which is added if it is new.
   std::uint32_t find_or_add_operation(std::string_view name);
-
-  SHARDSIM_ALIAS(std::uint32_t operation(std::string_view name), find_or_add_operation(name))
 };
 
 /// Splits a log into spans of equal length, each with enough requests for a p99. With
@@ -51,9 +48,5 @@ const Operation* operation_with_name(std::string_view name, std::span<const Oper
 /// As is_write_operation(), but the access type of one of `operations` takes precedence.
 bool is_write_among(std::string_view name, std::span<const Operation> operations,
                     bool default_answer);
-
-inline constexpr auto& spans_of SHARDSIM_ALIAS_OF(split_log_into_time_intervals);
-inline constexpr auto& count_in SHARDSIM_ALIAS_OF(add_logged_requests_to_intervals);
-inline constexpr auto& writes_by_name SHARDSIM_ALIAS_OF(is_write_operation);
 
 }  // namespace shardsim

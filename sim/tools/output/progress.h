@@ -8,7 +8,6 @@
 #include <thread>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/output/terminal.h"
 
@@ -89,8 +88,6 @@ class LiveLoad {
 
   /// The lines that are due since the last call, each with its line break; usually none.
   std::string format_node_load_if_due(const RunProgress& progress);
-
-  SHARDSIM_ALIAS(std::string due(const RunProgress& progress), format_node_load_if_due(progress))
 
  private:
   const Terminal& terminal_;

@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -97,7 +96,5 @@ class VisibleText final : public std::ostream {
   };
   Buffer buffer_;
 };
-
-inline constexpr auto& tell SHARDSIM_ALIAS_OF(print_message);
 
 }  // namespace shardsim

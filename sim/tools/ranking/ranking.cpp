@@ -583,8 +583,7 @@ int disqualification_order(DesignFlag flag) {
 }
 
 bool RankingCriteria::is_condition(std::string_view setting) const {
-  const auto covers = [&](std::string_view section) { return is_within(setting, section); };
-  return roles.is_condition(setting) || std::ranges::any_of(workload_settings, covers);
+  return roles.is_condition(setting);
 }
 
 bool is_cluster_size(std::string_view setting) {

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/ranking/harms.h"
@@ -46,8 +45,6 @@ struct RankingCriteria {
   std::map<Selection, double> cores{};
   /// Selects the points that are shown for reference but do not compete; empty for none.
   Selection baseline{};
-  /// Further settings with SettingRole::workload, for released programs.
-  std::vector<std::string_view> workload_settings{};
   SettingRoles roles{Scenario::common_setting_roles()};
   /// Whether the config has further challenges or designs, about which a verdict claims nothing.
   bool omits_challenges{};
@@ -188,12 +185,5 @@ std::vector<std::string> ranking_metrics();
 
 /// Whether a setting is the number of nodes, of shards or of cores per node.
 bool is_cluster_size(std::string_view setting);
-
-/// The pointers that declare SettingRole::workload, for released programs; in sim/compat.
-std::vector<std::string_view> workload_setting_pointers(const Registries& registries);
-
-SHARDSIM_ALIAS(
-    inline std::vector<std::string_view> workload_settings_of_systems(const Registries& registries),
-    workload_setting_pointers(registries))
 
 }  // namespace shardsim

@@ -233,7 +233,7 @@ std::string result_text(const Result& r) {
           : "",
       json_text(verdicts),
       r.answer.empty() ? "" : fmt::format("\"answer\": {},\n", json_text(Json(r.answer))),
-      warnings_json(to_warnings(r.doubts)), not_modeled,
+      warnings_json(r.warnings), not_modeled,
       r.assessment.empty() ? "" : fmt::format("\"assessment\": {},\n", r.assessment),
       r.given ? fmt::format("\"given\": {},\n", *r.given) : "", json_text(run));
 }

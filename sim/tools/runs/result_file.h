@@ -35,8 +35,8 @@ struct Result {
   /// further seeds.
   std::vector<double> carried_per_s{};
   std::vector<Verdict> expect;
-  std::string answer{};         ///< the summary text; empty for a sweep point
-  std::vector<Doubt> doubts{};  ///< warnings; a sweep has them in its summary instead
+  std::string answer{};                   ///< the summary text; empty for a sweep point
+  std::vector<ConfigWarning> warnings{};  ///< a sweep has them in its summary instead
   double wall_s{};
   /// Wall-clock times that a lab study measured; see RunResult.
   std::vector<std::pair<std::string, double>> measured{};

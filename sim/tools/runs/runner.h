@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/engine/alias.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/runs/result_file.h"
@@ -187,8 +186,6 @@ class ShortRun {
 
   Scenario shorten(Scenario scenario) const;
   double takes_s() const { return part_ * whole_s_; }
-
-  SHARDSIM_ALIAS(Scenario of(Scenario scenario) const, shorten(std::move(scenario)))
 
  private:
   double whole_s_;

@@ -171,10 +171,4 @@ class LoadProbe {
   double requests_per_arrival_{1};
 };
 
-// The released forms of measure_max_throughput(); in sim/compat.
-double search_max_throughput(const LoadProbe& probe, std::uint32_t replication = 0);
-double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run);
-double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
-                                  double first_seed_max_throughput);
-
 }  // namespace shardsim

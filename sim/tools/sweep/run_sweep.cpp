@@ -125,7 +125,7 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
           how_to_remove_inherited_designs(config, sweep, config.expectations[i]);
   }
   try {
-    const RankedSweep ranked{config, sweep, to_warnings(options.doubts)};
+    const RankedSweep ranked{config, sweep, options.warnings};
     folder.finish(index_csv(config, sweep, assessed_csv_metrics(ranked)), per_design_csv(ranked),
                   summary_json(ranked));
   } catch (const RunError& e) {

@@ -37,7 +37,7 @@ struct SweepOptions {
   std::function<void(const RunnerProgress&)> progress{};
   /// The progress of the first run alone, from any thread; may be empty.
   std::function<void(const RunProgress&)> first_run{};
-  std::vector<Doubt> doubts{};  ///< the config's warnings, for `summary.json`
+  std::vector<ConfigWarning> warnings{};  ///< of the config, for `summary.json`
   /// Under how many seeds max throughput is measured if each point runs only once.
   std::uint32_t carried_seeds{1};
   /// Receives the summary after one run of each point, or a scorecard's recommendation, if more

@@ -30,8 +30,6 @@ struct RankedSweep : Assessment {
   std::string answer() const;
   /// What the terminal shows at this level.
   Decision decision(Verbosity level = Verbosity::normal) const;
-  SHARDSIM_ALIAS(std::vector<std::string> metrics_on_screen() const,
-                 decision(Verbosity::verbose).metrics)
 
   const ConfigFile& config;
   const SweepResult& sweep;

@@ -32,8 +32,7 @@ void register_setting_traits(const Registries& registries) {
     const SystemContext context{.placements = registries.placements,
                                 .operations = kind->operations};
     trait_catalog().by_system.emplace(
-        kind->name,
-        part_of_model<DeclaredSettingTraits>(*kind->make.create(context)).setting_traits());
+        kind->name, part_of_model<DeclaredSettingTraits>(*kind->make(context)).setting_traits());
   }
 }
 

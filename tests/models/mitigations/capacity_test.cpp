@@ -49,7 +49,6 @@ DemandOutcome offer_demand(Capacity& capacity, const std::vector<Demand>& demand
 class UnusedRouterStep final : public RouterStep {
  public:
   void serve(const Attempt&, Join<Reply>::Branch) override {}
-  Acknowledged acknowledged(const Key&) const override { return {}; }
 };
 
 class CapacityWithRules {

@@ -17,16 +17,17 @@ TEST(Fetched, CachedEntriesArePerNodeAndExpireWithTtlOrCrash) {
   Cluster cluster{simulation, config};
   NodeFetchCache fetched{10s, cluster};
   const NodeId node{1};
-  fetched.insert_if_absent(node, 7, kStart, 42);
-  ASSERT_NE(fetched.find(node, 7, kStart + 9s), nullptr);
-  EXPECT_EQ(*fetched.find(node, 7, kStart + 9s), 42u);
-  EXPECT_EQ(fetched.find(node, 7, kStart + 10s), nullptr);
-  EXPECT_EQ(fetched.find(node, 8, kStart), nullptr);
-  EXPECT_EQ(fetched.find(NodeId{2}, 7, kStart), nullptr);
+  fetched.fill(node, 7, kStart, 42);
+  fetched.fill(node, 9, kStart);
+  ASSERT_TRUE(fetched.look_up(node, 7, kStart + 9s));
+  EXPECT_EQ(fetched.look_up(node, 7, kStart + 9s)->version, 42u);
+  EXPECT_FALSE(fetched.look_up(node, 9, kStart + 10s));
+  EXPECT_FALSE(fetched.look_up(node, 8, kStart));
+  EXPECT_FALSE(fetched.look_up(NodeId{2}, 7, kStart));
 
   cluster[node].crash();
   cluster[node].bring_up_at_full_speed();
-  EXPECT_EQ(fetched.find(node, 7, kStart), nullptr);
+  EXPECT_FALSE(fetched.look_up(node, 7, kStart));
 }
 
 TEST(Fetched, FullCacheEvictsTheLeastRecentlyUsedEntry) {
@@ -36,12 +37,12 @@ TEST(Fetched, FullCacheEvictsTheLeastRecentlyUsedEntry) {
   NodeFetchCache fetched{1s, cluster};
   const NodeId node{0};
   for (std::uint64_t i = 0; i < NodeFetchCache::kEntries; ++i)
-    fetched.insert_if_absent(node, hash_integer(i), kStart, i);
-  EXPECT_NE(fetched.find(node, hash_integer(0), kStart), nullptr);
-  fetched.insert_if_absent(node, hash_integer(NodeFetchCache::kEntries), kStart, 0);
-  EXPECT_NE(fetched.find(node, hash_integer(0), kStart), nullptr);
-  EXPECT_EQ(fetched.find(node, hash_integer(1), kStart), nullptr);
-  EXPECT_NE(fetched.find(node, hash_integer(2), kStart), nullptr);
+    fetched.fill(node, hash_integer(i), kStart, i);
+  EXPECT_TRUE(fetched.look_up(node, hash_integer(0), kStart));
+  fetched.fill(node, hash_integer(NodeFetchCache::kEntries), kStart, 0);
+  EXPECT_TRUE(fetched.look_up(node, hash_integer(0), kStart));
+  EXPECT_FALSE(fetched.look_up(node, hash_integer(1), kStart));
+  EXPECT_TRUE(fetched.look_up(node, hash_integer(2), kStart));
 }
 
 TEST(Fetched, OneReadRefetchesAnExpiredEntryWhileOthersGetItForAnotherTtl) {

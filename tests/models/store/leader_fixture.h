@@ -105,7 +105,7 @@ class LeaderFixture {
     Reply reply;
     reply = co_await table_->execute(write, to, attempt, route);
     // A node that has crashed meanwhile sends no reply.
-    if (reply.silent() || cluster_->operator[](to).incarnation() != incarnation) co_return;
+    if (reply.sends_no_reply() || cluster_->operator[](to).incarnation() != incarnation) co_return;
     (write ? puts : gets).push_back({simulation_.now(), key, reply});
   }
   /// Sends Poisson arrivals at `rate` requests/s to live nodes, until `end`.

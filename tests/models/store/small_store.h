@@ -146,7 +146,7 @@ class SmallStore final : public System {
     }
     Reply reply;
     reply = co_await table_->execute(attempt.request.operation.value == 1, self, attempt, route);
-    if (!reply.silent() && (*cluster_)[self].is_up())
+    if (!reply.sends_no_reply() && (*cluster_)[self].is_up())
       client.answer(Reply{.failure = reply.failure});
   }
 

@@ -16,7 +16,6 @@ namespace {
 
 /// Counts the records of each table when a run begins.
 struct InitialRecordCounter final : RunObserver {
-  void offered(const Request&) override {}
   void begun(RunParts run) override {
     if (const auto* store = dynamic_cast<const Service*>(&run.system))
       records = record_counts_of(*store);

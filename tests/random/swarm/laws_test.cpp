@@ -170,7 +170,6 @@ struct SystemWithRound final : System {
 
 TEST(Laws, FindARoundThatWaitsForANodeThatStaysDown) {
   struct Observer final : RunObserver {
-    void offered(const Request&) override {}
     void ended(RunParts run, const std::string&) override {
       const Guarantees guarantees{.plans_periodically = true};
       for (const Time end : {kStart + 60s, kNever}) {

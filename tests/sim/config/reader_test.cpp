@@ -281,27 +281,6 @@ TEST(Reader, WarnsAboutSettingsWithoutEffect) {
   EXPECT_EQ(warnings_of(R"({"nodes": 1})"), std::vector<std::string>{}) << "only what the user set";
 }
 
-/// A struct described by a free function, the compatibility form of describe().
-struct FreeFunctionSettings {
-  std::uint32_t hands{64};
-};
-void fields_of(FreeFunctionSettings& e, Fields& f) {
-  f.field("hands", e.hands, "How many.", {1, 100});
-}
-
-TEST(Reader, SupportsFieldsDeclaredByAFreeFunction) {
-  FreeFunctionSettings e;
-  const ReadReport report = read_fields(parse_json(R"({ "hands": 7 })", "c.json"), "c.json",
-                                        [&](Fields& f) { f.add(e); });
-  EXPECT_EQ(problem_messages(report.errors), std::vector<std::string>{});
-  EXPECT_EQ(e.hands, 7U);
-  Config c;
-  const ReadReport same = read_fields(parse_json(R"({ "nodes": 7 })", "c.json"), "c.json",
-                                      [&](Fields& f) { fields_of(c, f); });
-  EXPECT_EQ(problem_messages(same.errors), std::vector<std::string>{});
-  EXPECT_EQ(c.nodes, 7U);
-}
-
 TEST(Reader, ParsingKeepsTheSelectedPlacementStrategyAndItsParameters) {
   const Read r = read(R"({"placement": {"strategy": "ring", "virtual_nodes": 5}})");
   EXPECT_EQ(r.config.strategy, 0U);

@@ -22,7 +22,6 @@ struct Rule {
 };
 
 const std::vector<Rule> kRules = {
-    {"sim/compat/", {"sim/", "models/store/", "models/table/"}},
     {"sim/plugins/", {"sim/engine/", "sim/config/", "sim/cluster/", "sim/scenario/"}},
     // Tools may depend on scenarios, results, and the descriptions that systems provide.
     {"sim/tools/",
@@ -97,10 +96,10 @@ struct Barrier {
 const std::vector<Barrier> kBarriers = {
     {{"sim/engine/", "sim/config/", "sim/records/", "sim/products/", "sim/cluster/", "sim/metrics/",
       "sim/scenario/", "sim/plugins/"},
-     {"models/", "workloads/", "sim/tools/", "sim/compat/"}},
-    {{"models/", "workloads/"}, {"sim/tools/", "sim/compat/"}},
+     {"models/", "workloads/", "sim/tools/"}},
+    {{"models/", "workloads/"}, {"sim/tools/"}},
     {{"workloads/"}, {"models/"}},
-    {{"sim/tools/"}, {"models/", "workloads/", "sim/compat/"}},
+    {{"sim/tools/"}, {"models/", "workloads/"}},
     {{"sim/tools/"}, {"sim/cluster/node.h", "sim/cluster/cluster.h"}},
 };
 

@@ -67,10 +67,7 @@ Complaints includes_against_layers(const std::vector<SourceFile>& files) {
   const std::vector<Layer> layers = declared_layers();
   Complaints complaints;
   for (const SourceFile& file : files) {
-    // The library has neither main() nor the headers with released names.
-    if (file.path == "sim/main.cpp" ||
-        (file.path.starts_with("sim/compat/") && file.path.ends_with(".h")))
-      continue;
+    if (file.path == "sim/main.cpp") continue;  // not in the library
     const std::optional<PlaceInLayers> from = place_in_layers(layers, file.path);
     if (!from) {
       complaints.push_back(file.path + " is in no layer");
