@@ -50,9 +50,9 @@ target_compile_options(
 target_compile_definitions(shardsim_flags INTERFACE $<$<CXX_COMPILER_ID:Clang,AppleClang>:BOOST_NO_CXX98_FUNCTION_BASE>)
 
 set(public_libraries ${fmt_target} Boost::headers shardsim::Random123 Threads::Threads)
-set(header_libraries nlohmann_json::nlohmann_json CLI11::CLI11 shardsim::md5)
+set(header_libraries nlohmann_json::nlohmann_json CLI11::CLI11 shardsim::linked_headers)
 # libpg_query comes after xxhash, of which it has a copy.
-set(private_libraries PkgConfig::zstd PkgConfig::xxhash ZLIB::ZLIB ${pg_query_target})
+set(private_libraries PkgConfig::zstd PkgConfig::xxhash ZLIB::ZLIB shardsim::pg_query)
 
 # The objects of all layers become the single library that users link.
 include(cmake/profile_guided.cmake)

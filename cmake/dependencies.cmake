@@ -6,19 +6,31 @@ find_package(nlohmann_json 3.11 QUIET)
 shardsim_needs(nlohmann_json_FOUND "nlohmann_json 3.11" nlohmann-json3-dev)
 find_package(CLI11 2.1 QUIET)
 shardsim_needs(CLI11_FOUND "CLI11 2.1" libcli11-dev)
-find_file(SHARDSIM_MD5_HEADER websocketpp/common/md5.hpp)
-shardsim_needs(SHARDSIM_MD5_HEADER "WebSocket++" libwebsocketpp-dev)
+
+# Only the needed files and folders are exposed: all of /usr/include would hide the headers of another
+# toolchain.
+set(linked_headers ${PROJECT_BINARY_DIR}/linked_headers)
+add_library(shardsim::linked_headers INTERFACE IMPORTED)
+set_target_properties(shardsim::linked_headers PROPERTIES INTERFACE_INCLUDE_DIRECTORIES ${linked_headers})
+# shardsim_link_header(HEADER EXPOSED LIBRARY PACKAGE): EXPOSED is the header or its folder.
+macro(shardsim_link_header header exposed library package)
+  string(MAKE_C_IDENTIFIER SHARDSIM_DIR_OF_${header} folder)
+  find_path(${folder} ${header})
+  shardsim_needs(${folder} "${library}" ${package})
+  if(${folder})
+    get_filename_component(parent ${linked_headers}/${exposed} DIRECTORY)
+    file(MAKE_DIRECTORY ${parent})
+    file(CREATE_LINK ${${folder}}/${exposed} ${linked_headers}/${exposed} SYMBOLIC)
+  endif()
+endmacro()
+shardsim_link_header(websocketpp/common/md5.hpp websocketpp/common/md5.hpp "WebSocket++" libwebsocketpp-dev)
+shardsim_link_header(utf8cpp/utf8.h utf8cpp "utfcpp 3.2" libutfcpp-dev)
+shardsim_link_header(fast_float/fast_float.h fast_float "fast_float 3.9" libfast-float-dev)
+shardsim_link_header(pg_query.h pg_query.h "libpg_query 15" libpg-query-dev)
 if(shardsim_missing)
   list(JOIN shardsim_missing ", " shardsim_missing)
   message(FATAL_ERROR "shardsim needs ${shardsim_missing}")
 endif()
-
-# Only the MD5 header is exposed: all of /usr/include would hide the headers of another toolchain.
-set(md5_include ${PROJECT_BINARY_DIR}/md5_include)
-file(MAKE_DIRECTORY ${md5_include}/websocketpp/common)
-file(CREATE_LINK ${SHARDSIM_MD5_HEADER} ${md5_include}/websocketpp/common/md5.hpp SYMBOLIC)
-add_library(shardsim::md5 INTERFACE IMPORTED)
-set_target_properties(shardsim::md5 PROPERTIES INTERFACE_INCLUDE_DIRECTORIES ${md5_include})
 
 # A fmt library that was built with libstdc++ does not link with libc++. Its header-only form does, but
 # takes seconds longer to compile in each unit.
@@ -31,33 +43,4 @@ unset(CMAKE_REQUIRED_LIBRARIES)
 set(fmt_target fmt::fmt)
 if(NOT SHARDSIM_FMT_LINKS)
   set(fmt_target fmt::fmt-header-only)
-endif()
-
-# libpg_query is used if it links with this toolchain. Only its header is exposed: all of /usr/include
-# would hide the headers of another toolchain.
-option(SHARDSIM_SQL "Read SQL with libpg_query, if that is installed" ON)
-find_file(SHARDSIM_PG_QUERY_HEADER pg_query.h)
-set(pg_query_target)
-if(SHARDSIM_SQL AND SHARDSIM_PG_QUERY_HEADER AND TARGET shardsim::pg_query)
-  set(pg_query_include ${PROJECT_BINARY_DIR}/pg_query_include)
-  file(MAKE_DIRECTORY ${pg_query_include})
-  file(CREATE_LINK ${SHARDSIM_PG_QUERY_HEADER} ${pg_query_include}/pg_query.h SYMBOLIC)
-  set(CMAKE_REQUIRED_INCLUDES ${pg_query_include})
-  set(CMAKE_REQUIRED_LIBRARIES shardsim::pg_query Threads::Threads)
-  check_cxx_source_compiles([[
-    #include <pg_query.h>
-    static_assert(PG_VERSION_NUM >= 150000, "older versions write other parse trees");
-    int main() { pg_query_free_parse_result(pg_query_parse("")); }]] SHARDSIM_PG_QUERY_LINKS)
-  unset(CMAKE_REQUIRED_INCLUDES)
-  unset(CMAKE_REQUIRED_LIBRARIES)
-  if(SHARDSIM_PG_QUERY_LINKS)
-    set(pg_query_target shardsim::pg_query)
-    set_source_files_properties(
-      advisor/sql/parse_tree.cpp
-      PROPERTIES COMPILE_DEFINITIONS SHARDSIM_HAS_PG_QUERY INCLUDE_DIRECTORIES ${pg_query_include}
-                 SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
-  endif()
-endif()
-if(NOT pg_query_target)
-  message(STATUS "Building without libpg_query 15 or later (on Debian: libpg-query-dev): `fit` will not read SQL")
 endif()

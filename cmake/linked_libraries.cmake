@@ -36,9 +36,10 @@ if(PkgConfig_FOUND)
   pkg_check_modules(xxhash QUIET IMPORTED_TARGET libxxhash)
   shardsim_needs(xxhash_FOUND "xxhash" libxxhash-dev)
 endif()
-# Optional: PostgreSQL's parser. The archive is preferred, because the shared library's name changes with
+# PostgreSQL's parser. The archive is preferred, because the shared library's name changes with
 # every release.
 find_library(SHARDSIM_PG_QUERY_LIBRARY NAMES libpg_query.a pg_query)
+shardsim_needs(SHARDSIM_PG_QUERY_LIBRARY "libpg_query" libpg-query-dev)
 if(SHARDSIM_PG_QUERY_LIBRARY AND NOT TARGET shardsim::pg_query)
   add_library(shardsim::pg_query UNKNOWN IMPORTED)
   set_target_properties(shardsim::pg_query PROPERTIES IMPORTED_LOCATION ${SHARDSIM_PG_QUERY_LIBRARY})

@@ -24,7 +24,7 @@ foreach(library zstd xxhash z)
   mark_as_advanced(SHARDSIM_STATIC_${library})
   list(APPEND archives ${SHARDSIM_STATIC_${library}})
 endforeach()
-list(APPEND archives ${pg_query_target})
+list(APPEND archives shardsim::pg_query)
 # Debian has no static fmt. This unit emits the same symbols from its headers.
 set(static_fmt ${PROJECT_BINARY_DIR}/static_fmt.cpp)
 file(CONFIGURE OUTPUT ${static_fmt} CONTENT "#define FMT_HEADER_ONLY 1\n#include <fmt/format.h>\n")

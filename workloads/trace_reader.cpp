@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/cache_trace.h"
 #include "sim/records/column_roles.h"
@@ -296,8 +297,9 @@ bool TraceReader::parse_operation_field(TraceRow& row) {
   const std::string_view text = current_row_field(columns_.operation);
   auto word = std::ranges::find(operation_aliases_, text, &OperationAlias::text);
   if (word == operation_aliases_.end()) {
-    word = std::ranges::find_if(operation_aliases_, [text](const OperationAlias& w) {
-      return equal_ignoring_case(w.text, text);
+    const std::string name = escape_invalid_utf8(text);  // as a config has it
+    word = std::ranges::find_if(operation_aliases_, [&](const OperationAlias& w) {
+      return equal_ignoring_case(w.text, name);
     });
   }
   if (word != operation_aliases_.end()) {

@@ -27,15 +27,6 @@ void refuse_unusable(const Input& input) {
   if (input.kind == Input::Kind::unsupported)
     throw UsageError(fmt::format("{}: this is {}", input.path, input.advice));
   if (input.kind == Input::Kind::unknown) throw UsageError(input.advice);
-  const bool needs_parser =
-      input.kind != Input::Kind::vt_keys && input.kind != Input::Kind::vt_dbinfo &&
-      input.kind != Input::Kind::table_sizes && input.kind != Input::Kind::column_statistics;
-  if (needs_parser && !has_sql_parser()) {
-    throw UsageError(
-        fmt::format("{}: this is {}, but shardsim was built without libpg_query, its SQL parser. "
-                    "Install that (on Debian: apt-get install libpg-query-dev) and build again",
-                    input.path, input.kind == Input::Kind::log ? "a PostgreSQL log" : "SQL"));
-  }
 }
 
 void for_each_statement(const Input& input, const ScriptSink& sink) {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <span>
 #include <utility>
 
 #include "advisor/sql/sql_text.h"
+#include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
 
 namespace shardsim::sql {
@@ -219,12 +219,11 @@ std::optional<double> ExportFile::optional_number(ExportColumn column) {
   const std::string_view cell = text(column);
   if (is_missing_value(cell)) return std::nullopt;
   // A time often has three decimals, which are no thousands.
-  double value = 0;
-  const char* const end = cell.data() + cell.size();
+  const std::optional<double> plain = text_as_number<double>(cell);
+  double value = plain.value_or(0);
   try {
-    if (std::from_chars(cell.data(), end, value).ptr != end &&
-        reader_.read_field(parsers_[column], indexes_[column], value) !=
-            NumberColumn::Outcome::number)
+    if (!plain && reader_.read_field(parsers_[column], indexes_[column], value) !=
+                      NumberColumn::Outcome::number)
       return std::nullopt;
   } catch (const UsageError&) {  // the decimal mark is ambiguous
     return std::nullopt;

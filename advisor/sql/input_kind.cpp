@@ -26,7 +26,7 @@ std::string read_head(const std::string& path) {
   TextReader reader{path, path, TextReader::Json::as_text};
   std::string head(kHeadBytes, '\0');
   std::size_t size = 0;
-  while (head.size() - size >= 8) {
+  while (size < head.size()) {
     const std::size_t read = reader.read(head.data() + size, head.size() - size);
     if (read == 0) break;
     size += read;

@@ -1,6 +1,7 @@
 #include "advisor/sql/parse_tree.h"
 
 #include <fmt/format.h>
+#include <pg_query.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -9,12 +10,10 @@
 
 #include "advisor/sql/privacy.h"
 #include "advisor/sql/sql_text.h"
-
-#ifdef SHARDSIM_HAS_PG_QUERY
-#include <pg_query.h>
-
 #include "sim/config/text.h"
-#endif
+#include "sim/config/unicode.h"
+
+static_assert(PG_VERSION_NUM >= 150000, "libpg_query before 15 writes other parse trees");
 
 namespace shardsim::sql {
 
@@ -152,7 +151,8 @@ std::string_view Node::type() const {
 std::optional<JsonValue> parse_nested_json(std::string_view text) {
   JsonValue root;
   TreeBuilder builder{root};
-  if (!nlohmann::json::sax_parse(text, &builder)) return std::nullopt;
+  if (!nlohmann::json::sax_parse(escape_invalid_utf8(text, R"(\\x)"), &builder))
+    return std::nullopt;
   return root;
 }
 
@@ -160,8 +160,6 @@ Node ParsedStatement::root() const {
   const std::vector<Node> statements = Node{&tree}["stmts"].items();
   return statements.empty() ? Node{} : statements[0]["stmt"];
 }
-
-#ifdef SHARDSIM_HAS_PG_QUERY
 
 namespace {
 
@@ -193,8 +191,6 @@ void insert_alias(std::string& text, int position) {
 
 }  // namespace
 
-bool has_sql_parser() { return true; }
-
 ParsedStatement parse_statement(const std::string& text) {
   constexpr int kMaxInsertedAliases = 20;
   // The library writes its tree recursively, without a limit of its own.
@@ -221,15 +217,5 @@ ParsedStatement parse_statement(const std::string& text) {
   pg_query_free_parse_result(result);
   return parsed;
 }
-
-#else
-
-bool has_sql_parser() { return false; }
-
-ParsedStatement parse_statement(const std::string&) {
-  return {.error = "this build has no SQL parser"};
-}
-
-#endif
 
 }  // namespace shardsim::sql

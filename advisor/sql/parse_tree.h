@@ -52,11 +52,8 @@ std::vector<Node> nodes_of_type(Node expression, std::string_view type);
 std::set<std::string> columns_of_key(Node element);
 
 /// Parses JSON that may be nested deeper than a config. Nullopt if it is invalid or too deep. Of an
-/// array of numbers, only their count is kept, as its `text`.
+/// array of numbers, only their count is kept, as its `text`. Invalid UTF-8 is escaped.
 std::optional<JsonValue> parse_nested_json(std::string_view text);
-
-/// Whether this build includes libpg_query.
-bool has_sql_parser();
 
 struct ParsedStatement {
   JsonValue tree{};
@@ -66,7 +63,7 @@ struct ParsedStatement {
   Node root() const;
 };
 
-/// Parses one statement, in which subqueries need no alias. Requires has_sql_parser().
+/// Parses one statement, in which subqueries need no alias.
 ParsedStatement parse_statement(const std::string& text);
 
 }  // namespace shardsim::sql

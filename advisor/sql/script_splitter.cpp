@@ -115,7 +115,7 @@ void split_script_file(const std::string& path, const ScriptSink& sink, Dialect 
   for (bool is_last = false; !is_last;) {
     std::size_t size = text.size();
     text.resize(size + kBlockBytes);
-    while (!is_last && text.size() - size >= 8) {
+    while (!is_last && size < text.size()) {
       const std::size_t read = reader.read(text.data() + size, text.size() - size);
       is_last = read == 0;
       size += read;

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <string_view>
 #include <utility>
 
 #include "advisor/today/unsharded_server.h"
 #include "sim/config/config_writer.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/tools/search/load_probe.h"
@@ -20,11 +20,9 @@ namespace shardsim::sql {
 namespace {
 
 /// A text's leading number, NaN if there is none, and the rest.
-std::pair<double, std::string_view> split_leading_number(const std::string& text) {
-  double number = NAN;
-  const char* const end = text.data() + text.size();
-  const char* const rest = std::from_chars(text.data(), end, number).ptr;
-  return {number, std::string_view{rest, end}};
+std::pair<double, std::string_view> split_leading_number(std::string_view text) {
+  const double number = consume_double(text).value_or(NAN);
+  return {number, text};
 }
 
 }  // namespace

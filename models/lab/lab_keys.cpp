@@ -9,6 +9,7 @@
 #include <mutex>
 #include <string_view>
 
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/descending.h"
 #include "sim/records/file_read.h"
@@ -94,7 +95,7 @@ class FileKeys final : public LabKeys {
   void rehash(std::uint64_t first_rank, std::span<Key> keys, NameHash hash) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) keys[i].hash = hash(names_[first_rank + i]);
   }
-  std::string name(std::uint64_t rank) const override { return std::string{names_[rank]}; }
+  std::string name(std::uint64_t rank) const override { return escape_invalid_utf8(names_[rank]); }
   const Popularity& popularity() const override { return popularity_; }
   std::string how_read() const override { return read_; }
   std::string ambiguity() const override { return ambiguity_; }

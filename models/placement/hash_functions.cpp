@@ -1,9 +1,14 @@
 #include "models/placement/hash_functions.h"
 
+#include <utf8cpp/utf8.h>
+
 #include <bit>
 #include <boost/crc.hpp>
-#include <boost/locale/utf.hpp>
+#include <boost/iterator/function_output_iterator.hpp>
+#include <functional>
 #include <websocketpp/common/md5.hpp>
+
+#include "sim/config/unicode.h"
 
 namespace shardsim {
 
@@ -34,17 +39,14 @@ class Murmur3State {
   std::uint32_t size_{};
 };
 
-/// Malformed UTF-8 becomes U+FFFD, the replacement character.
+/// A byte that is not UTF-8 is one unit, so that keys which differ in such bytes stay apart.
 template <class Visit>
 void for_each_utf16_unit(std::string_view text, const Visit& visit) {
-  namespace utf = boost::locale::utf;
-  for (auto at = text.begin(); at != text.end();) {
-    utf::code_point point = utf::utf_traits<char>::decode(at, text.end());
-    if (point == utf::illegal || point == utf::incomplete) point = 0xfffd;
-    std::array<char16_t, 2> units{};
-    const char16_t* const end = utf::utf_traits<char16_t>::encode(point, units.data());
-    for (const char16_t* unit = units.data(); unit != end; ++unit) visit(std::uint32_t{*unit});
-  }
+  const auto visit_valid = [&](std::string_view valid) {
+    utf8::unchecked::utf8to16(valid.begin(), valid.end(),
+                              boost::make_function_output_iterator(std::cref(visit)));
+  };
+  split_at_invalid_utf8(text, visit_valid, visit);
 }
 
 template <class Word, class Byte = unsigned char>

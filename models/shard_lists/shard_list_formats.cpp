@@ -37,7 +37,7 @@ double parse_long_integer(std::string_view text, std::string_view what,
     throw UsageError(fmt::format("{}:{}: {} \"{}\" is not an integer", display_name, line, what,
                                  field_excerpt(text)));
   }
-  return std::strtod(std::string{text}.c_str(), nullptr);
+  return text_as_number<double>(text).value();
 }
 
 /// Compares decimal integers without leading zeros exactly; adjacent tokens are equal as doubles.

@@ -39,7 +39,7 @@ target_link_options(laboratory PRIVATE -mexec-model=reactor -L/usr/lib/llvm-16/l
 # These need an operating system, read files, or serve neither the placements nor the problems.
 set(omitted
     "sim/engine/(check|memory|threads)" sim/scenario/machine "sim/plugins/plugin_(placement|process|set)"
-    "sim/records/(decompress|input_file|json_table|sorted_records|text_reader|whole_file)"
+    "sim/records/(decompress|input_file|sorted_records|whole_file)"
     "sim/tools/config/(config_text|find_configs|program_files|schema_cost)"
     models/feed/edge_list models/table/.* workloads/profiling/.*)
 list(JOIN omitted "|" omitted)

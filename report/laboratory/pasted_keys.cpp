@@ -11,7 +11,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/engine/error.h"
-#include "sim/records/text_reader.h"
+#include "sim/records/input_file.h"
 
 namespace shardsim {
 
@@ -20,6 +20,7 @@ std::string& pasted_keys() {
   return text;
 }
 
+std::string command_advice(std::string) { return {}; }
 bool is_file_missing(const std::string& path) { return path != "-"; }
 std::string resolve_data_file_path(const std::string&, const std::string& file) { return file; }
 std::string hash_of_file(const std::string&, const std::string&) {
@@ -50,11 +51,5 @@ InputFile::InputFile(const std::string& path, std::string name)
       source_(std::make_unique<PastedSource>()) {
   if (is_file_missing(path)) throw UsageError(name_ + ": the page cannot read files");
 }
-
-TextReader::TextReader(const std::string& path, std::string name, Json)
-    : bytes_(path, std::move(name)) {}
-std::size_t TextReader::read(char* to, std::size_t room) { return bytes_.read(to, room); }
-void TextReader::rewind() { bytes_.rewind(); }
-std::string TextReader::encoding() const { return ""; }
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 #include "sim/engine/check.h"
 
@@ -41,7 +42,7 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text,
     if (!part.starts_with(word) || !all_digits(part.substr(word.size()))) {
       return fail(fmt::format("unknown failure domain \"{}\"", part));
     }
-    index[depth] = static_cast<std::uint32_t>(std::stoul(std::string(part.substr(word.size()))));
+    index[depth] = text_as_number<std::uint32_t>(part.substr(word.size())).value();
     if (index[depth] >= count) {
       return fail(
           count == 1
@@ -93,7 +94,7 @@ NodeGroup parse_node_group(const std::vector<std::string>& names, const Topology
   for (const std::string& name : names) {
     std::string error;
     if (is_node_number(name)) {
-      group.add(NodeId{static_cast<std::uint32_t>(std::stoul(name))});
+      group.add(NodeId{text_as_number<std::uint32_t>(name).value()});
       continue;
     }
     const std::optional<FailureDomain> domain = parse_failure_domain(name, topology, error);

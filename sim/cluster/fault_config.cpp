@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "sim/cluster/failure_domains.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {
@@ -343,7 +344,7 @@ class FaultConfigValidator {
     for (const std::string& name : names) {
       NodeGroup one{topology_};
       if (is_node_number(name)) {
-        const auto n = static_cast<std::uint32_t>(std::stoul(name));
+        const auto n = text_as_number<std::uint32_t>(name).value();
         const std::size_t errors = problems_.size();
         check_node(setting_name, n);
         if (problems_.size() > errors) continue;

@@ -7,6 +7,7 @@
 #include "sim/cluster/cache_machines.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
+#include "sim/config/parse_double.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
@@ -249,7 +250,7 @@ void Incidents::begin_cache_faults(const EventConfig& event_config, FaultId faul
                      NodeFault::crash, fault, 1);
   for (const std::string& name : event_config.caches()) {
     const bool is_all = name == EventConfig::kAllCaches;
-    const auto first = static_cast<std::uint32_t>(is_all ? 0 : std::stoul(name));
+    const std::uint32_t first = is_all ? 0 : text_as_number<std::uint32_t>(name).value();
     for (std::uint32_t cache = first; cache < (is_all ? caches->count() : first + 1); ++cache) {
       if (event_config.crash_caches.empty()) {
         caches->flush(cache);

@@ -6,6 +6,8 @@
 #include <cmath>
 #include <optional>
 
+#include "sim/config/unicode.h"
+
 namespace shardsim {
 
 namespace {
@@ -39,7 +41,7 @@ class ConfigFormatter {
  public:
   std::string format(const JsonValue& config) {
     append_block(config, 0);
-    return text_ + '\n';
+    return escape_invalid_utf8(text_) + '\n';  // comments may quote a data file
   }
 
  private:

@@ -8,9 +8,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
+#include "sim/config/quantities.h"
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -152,8 +153,6 @@ class SyntaxErrorDiagnoser {
     if (static_cast<unsigned char>(here) < ' ') {
       return {stop_offset_, "unescaped control character in a string; use an escape such as \\t"};
     }
-    if (here < 0 || text_[stop_offset_ - 1] < 0)
-      return {stop_offset_, "this character is not UTF-8"};
     return {stop_offset_,
             "invalid escape; a backslash must be followed by one of \" \\ / b f n r t, or by u and "
             "four hex digits"};
@@ -213,8 +212,9 @@ class SyntaxErrorDiagnoser {
           "null",
           shown);
     }
-    if (std::isinf(JsonValue::of_number(std::string{shown}).number()) &&
-        shown.find_first_of("0123456789") != shown.npos) {
+    std::string_view after_number = shown;
+    if (const std::optional<Decimal> number = consume_leading_decimal(after_number);
+        number && std::isinf(decimal_to_double(*number))) {
       return fmt::format("{} is too large for a number; at most 1.8e308", shown);
     }
     // A value with a unit, such as 10k/s, may extend past the token.
@@ -234,10 +234,9 @@ class SyntaxErrorDiagnoser {
   std::vector<std::size_t> open_;  ///< offsets of the unclosed brackets
 };
 
-/// Sanitizes text for a message: replaces invalid UTF-8, and turns control characters into spaces.
+/// Escapes invalid UTF-8, and turns control characters into spaces.
 std::string sanitize_for_message(std::string_view text) {
-  std::string plain =
-      nlohmann::ordered_json::parse(json_text(nlohmann::ordered_json(text))).get<std::string>();
+  std::string plain = escape_invalid_utf8(text);
   for (char& c : plain) c = static_cast<unsigned char>(c) < ' ' || c == '\x7f' ? ' ' : c;
   return plain;
 }
@@ -258,9 +257,7 @@ std::string format_source_line_with_caret(std::string_view text, std::size_t off
       (from > first ? "…" : "") + sanitize_for_message(text.substr(from, offset - from));
   const std::string after =
       sanitize_for_message(text.substr(offset, to - offset)) + (to < end ? "…" : "");
-  const auto columns =
-      std::ranges::count_if(before, [](char c) { return !is_utf8_continuation_byte(c); });
-  return fmt::format("\n  {}{}\n  {:{}}^", before, after, "", columns);
+  return fmt::format("\n  {}{}\n  {:{}}^", before, after, "", text_columns(before));
 }
 
 /// The parser's position: the current line number and the last character read.
@@ -432,6 +429,18 @@ std::string without_trailing_commas(std::string_view text) {
 
 std::optional<JsonValue> parse_json_with_errors(std::string_view text, const std::string& file,
                                                 std::vector<Problem>& errors) {
+  // The library would accept any byte in a comment, and take a NUL for the end of the input.
+  const std::size_t invalid = std::min(text.find('\0'), valid_utf8_prefix(text).size());
+  if (invalid < text.size()) {
+    errors = {{.what = fmt::format(
+                   "not JSON: this character is {}{}",
+                   text[invalid] == '\0'
+                       ? "a NUL; save the file as UTF-8, or as UTF-16 with a byte-order mark"
+                       : "not UTF-8",
+                   format_source_line_with_caret(text, invalid)),
+               .place = fmt::format("{}:{}", file, line_number_at(text, invalid))}};
+    return {};
+  }
   JsonParseProgress progress;
   JsonValueBuilder builder{text, file, progress};
   const std::string strict = without_trailing_commas(text);

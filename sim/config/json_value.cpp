@@ -3,12 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
+#include <cstdint>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/renamed.h"
-#include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
 
@@ -18,7 +19,9 @@ namespace {
 
 std::string json_quoted_text(const std::string& s) {
   const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-  return std::ranges::all_of(s, is_plain) ? '"' + s + '"' : json_text(nlohmann::ordered_json(s));
+  return std::ranges::all_of(s, is_plain)
+             ? '"' + s + '"'
+             : json_text(nlohmann::ordered_json(escape_invalid_utf8(s)));
 }
 
 bool has_unique_keys(const JsonValue& object) {
@@ -75,8 +78,7 @@ void append_json(const JsonValue& json_value, int indent, int depth, std::string
 
 /// The element of `list` at the decimal index `segment`, or nullptr.
 const JsonValue* array_element_at(const JsonValue& list, std::string_view segment) {
-  if (!is_all_digits(segment) || segment.size() >= 9) return nullptr;
-  const std::size_t i = std::stoul(std::string(segment));
+  const std::size_t i = text_as_number<std::size_t>(segment).value_or(SIZE_MAX);
   return i < list.elements.size() ? &list.elements[i] : nullptr;
 }
 
@@ -141,7 +143,7 @@ void JsonValue::copy_location_from(const JsonValue& other) {
   is_assumed = other.is_assumed;
 }
 
-double JsonValue::number() const { return std::strtod(text.c_str(), nullptr); }
+double JsonValue::number() const { return leading_double(text).value_or(0); }
 
 const JsonValue* JsonValue::find(std::string_view name) const {
   for (const auto& [key, value] : members) {

@@ -51,7 +51,7 @@ struct JsonValue {
   bool is_string() const { return kind == Kind::string; }
   bool is_array() const { return kind == Kind::array; }
   bool is_object() const { return kind == Kind::object; }
-  /// The number, rounded to a double; infinite on overflow.
+  /// The number, rounded to a double; 0 if the text does not start with one.
   double number() const;
   const JsonValue* find(std::string_view name) const;
   JsonValue* find(std::string_view name);

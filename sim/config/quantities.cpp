@@ -9,6 +9,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/config/parse_double.h"
 #include "sim/config/spellings.h"
 #include "sim/config/text.h"
 
@@ -314,7 +315,8 @@ Scaled multiply_exactly(const Decimal& d, std::uint64_t factor) {
 double decimal_to_double(const Decimal& d) {
   if (d.digits.empty()) return 0;
   const std::string text = fmt::format("{}{}e{}", d.negative ? "-" : "", d.digits, d.exponent);
-  return std::strtod(text.c_str(), nullptr);
+  const double out_of_range = std::ssize(d.digits) + d.exponent < 0 ? 0 : HUGE_VAL;
+  return text_as_number<double>(text).value_or(d.negative ? -out_of_range : out_of_range);
 }
 
 std::optional<std::string> exact_quotient_text(std::uint64_t count, std::uint64_t factor) {

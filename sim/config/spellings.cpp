@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/config/json_value.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 
 namespace shardsim {
@@ -126,7 +127,7 @@ std::optional<std::string> compound_duration_in_last_unit(std::string_view text)
         return {};
       count *= ratio;
     }
-    count += std::stoull(digits);
+    count += text_as_number<std::uint64_t>(digits).value();
     last = unit;
   }
   if (parts < 2) return {};
@@ -143,7 +144,7 @@ std::optional<std::string> product_of_count_and_size(std::string_view text) {
   const std::optional<double> each =
       parse_byte_count(JsonValue::of_string(std::string{trimmed(rest.substr(1))})).value;
   if (!each) return {};
-  return fmt::format("{:.0f}B", std::stoi(count) * *each);
+  return fmt::format("{:.0f}B", text_as_number<double>(count).value() * *each);
 }
 
 std::string_view without_currency_and_month(std::string_view price) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/config/unicode.h"
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
@@ -217,8 +218,8 @@ void describe_hot_key_metrics(const MetricsInput& input, const Popularity& popul
   std::vector<HottestEntry> entries;
   for (const HotKey& k : top) {
     error = std::max({error, k.max_share - k.share, k.share - k.min_share});
-    entries.push_back(
-        {k.key.hash, input.key_name ? input.key_name(k.key) : "", k.share * offered, k.share});
+    entries.push_back({k.key.hash, input.key_name ? escape_invalid_utf8(input.key_name(k.key)) : "",
+                       k.share * offered, k.share});
   }
   sink.number("count_error", error,
               "Maximum absolute error of the key shares, as guaranteed by the Space-Saving sketch.",

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_value.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/renamed_metrics.h"
@@ -181,9 +182,9 @@ Numbers numeric_metrics_by_pointer(const Json& all, std::span<const std::string>
       const std::string step = unescape_pointer_segment(segment);
       if (at->is_object() && at->contains(step)) {
         at = &(*at)[step];
-      } else if (at->is_array() && is_all_digits(step) && step.size() < 10 &&
-                 std::stoul(step) < at->size()) {
-        at = &(*at)[std::stoul(step)];
+      } else if (const auto index = text_as_number<std::size_t>(step);
+                 at->is_array() && index && *index < at->size()) {
+        at = &(*at)[*index];
       } else {
         at = nullptr;
         break;

@@ -1,6 +1,7 @@
 #include "sim/records/csv_text.h"
 
 #include "sim/config/parse_double.h"
+#include "sim/config/unicode.h"
 
 namespace shardsim {
 
@@ -17,7 +18,7 @@ bool is_spreadsheet_formula(std::string_view text) {
 
 std::string format_csv_cell(std::string_view text) {
   std::string cell = is_spreadsheet_formula(text) ? "'" : "";
-  cell += text;
+  cell += escape_invalid_utf8(text);
   if (cell.find_first_of(",\"\n\r") == std::string::npos) return cell;
   std::string quoted = "\"";
   for (const char c : cell) {

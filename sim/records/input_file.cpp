@@ -36,7 +36,9 @@ constexpr std::size_t kMaxPipeBytesWithoutNewline = std::size_t{32} << 20;
 struct UnsupportedFormat {
   std::string_view magic;
   const char* what;
+  std::size_t offset{};
 };
+constexpr const char* kTarArchive = "a tar archive, not a text file; unpack it";
 /// Magic numbers of binary and compressed formats that users are likely to pass by mistake.
 constexpr std::array kUnsupportedFormats{
     UnsupportedFormat{{"PK\x03\x04", 4},
@@ -50,6 +52,8 @@ constexpr std::array kUnsupportedFormats{
                       "compressed by bzip2; unpack it, or compress it by gzip or zstd"},
     UnsupportedFormat{{"PAR1\x15", 5}, "a Parquet file; write it as CSV"},
     UnsupportedFormat{{"SQLite format 3", 15}, "an SQLite database; write the table as CSV"},
+    UnsupportedFormat{{"ustar\0", 6}, kTarArchive, 257},    // POSIX
+    UnsupportedFormat{{"ustar  \0", 8}, kTarArchive, 257},  // GNU
 };
 
 RunError unreadable_file_error(const std::string& name, int error) {
@@ -152,7 +156,7 @@ class FileSource final : public ByteSource {
 
 /// The first bytes of a stream, enough for any magic number. Rewinds the stream.
 std::string magic_bytes(ByteSource& source) {
-  std::string head(16, '\0');
+  std::string head(512, '\0');
   head.resize(source.read(head.data(), head.size()));
   source.rewind();
   return head;
@@ -223,7 +227,8 @@ InputFile::InputFile(const std::string& path, std::string name) : name_(std::mov
     head = magic_bytes(*source_);
   }
   for (const UnsupportedFormat& f : kUnsupportedFormats) {
-    if (head.starts_with(f.magic)) throw RunError(fmt::format("{}: is {}", name_, f.what));
+    if (head.size() > f.offset && head.compare(f.offset, f.magic.size(), f.magic) == 0)
+      throw RunError(fmt::format("{}: is {}", name_, f.what));
   }
 }
 
@@ -231,6 +236,8 @@ double InputFile::fraction_read() const {
   const auto bytes = static_cast<double>(static_cast<const FileSource*>(file_)->bytes_read());
   return std::min(1.0, bytes / static_cast<double>(std::max<std::uint64_t>(size_, 1)));
 }
+
+std::string command_advice(std::string advice) { return advice; }
 
 std::string resolve_data_file_path(const std::string& folder, const std::string& file) {
   return file == "-" ? file : (std::filesystem::path{folder} / file).lexically_normal().string();

@@ -65,6 +65,10 @@ class InputFile {
   const ByteSource* file_{};  ///< the bottom layer of source_
 };
 
+/// Marks the part of a message about a file that names options or commands. Returns it unchanged,
+/// except in the laboratory, which has neither and omits it.
+std::string command_advice(std::string advice);
+
 /// Resolves a path from a config against the config's folder. "-" is returned unchanged.
 std::string resolve_data_file_path(const std::string& folder, const std::string& file);
 

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "sim/config/json_value.h"
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/line_sample.h"
 #include "sim/records/skipped_rows.h"
@@ -82,7 +83,14 @@ class JsonFlattener {
     value = text_.substr(opening + 1, closing - opening - 1);
     if (value.find('\\') == value.npos) return true;
     try {
-      value = scratch_ = parse_json(text_.substr(opening, at_ - opening), "").text;
+      scratch_.clear();
+      split_at_invalid_utf8(
+          value,
+          [this](std::string_view valid) {
+            scratch_ += parse_json(fmt::format("\"{}\"", valid), "").text;
+          },
+          [this](unsigned char byte) { scratch_ += static_cast<char>(byte); });
+      value = scratch_;
     } catch (const UsageError&) {
       return false;
     }

@@ -20,7 +20,7 @@ struct TextLine {
   std::string_view text() const { return {first, size}; }
 };
 
-/// Reads a text file line by line, converted to UTF-8 by TextReader. Lines end in LF or CRLF, or
+/// Reads a text file line by line, as decoded by TextReader. Lines end in LF or CRLF, or
 /// all in CR. The reader uses about 1.2 MiB regardless of file size, and allocates only in its
 /// constructor.
 ///

@@ -15,12 +15,12 @@ namespace shardsim {
 namespace {
 
 /// Removes the thousands separators that are unambiguous in every locale: spaces, including the
-/// no-break spaces that spreadsheets write, and apostrophes.
+/// no-break spaces that spreadsheets write, and apostrophes, in UTF-8 or a Windows code page.
 std::string_view strip_thousands_spaces(std::string_view text, std::array<char, 48>& buffer) {
   std::size_t size = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const std::string_view rest = text.substr(i);
-    if (text[i] == ' ' || text[i] == '\'') continue;
+    if (text[i] == ' ' || text[i] == '\'' || text[i] == '\xa0' || text[i] == '\x92') continue;
     if (rest.starts_with("\xc2\xa0")) {
       i += 1;
     } else if (rest.starts_with("\xe2\x80\xaf") || rest.starts_with("\xe2\x80\x99")) {
@@ -66,9 +66,7 @@ std::optional<double> NumberColumn::parse_with_separator(std::string_view text,
   if (size + decimals.size() + 1 > buffer.size()) return {};
   buffer[size++] = '.';
   for (const char c : decimals) buffer[size++] = c;
-  double number = 0;
-  parse_double(buffer.data(), buffer.data() + size, number);
-  return number;
+  return text_as_number<double>({buffer.data(), size});
 }
 
 NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) const {
@@ -79,10 +77,11 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) 
   if (text.find_first_of("eE") != text.npos) {  // 1.2E+03 or 1,2E+03
     std::array<char, 48> digits{};
     if (text.size() > digits.size()) return Outcome::wrong;
-    const char* const last = std::ranges::replace_copy(text, digits.data(), ',', '.').out;
-    const auto [after, wrong] = parse_double(digits.data(), last, number);
-    const bool good = wrong == std::errc{} && after == last && number >= 0 && number <= 9e15 &&
-                      (!counts_ || number == std::floor(number));
+    std::ranges::replace_copy(text, digits.data(), ',', '.');
+    const std::optional<double> parsed = text_as_number<double>({digits.data(), text.size()});
+    if (!parsed) return Outcome::wrong;
+    number = *parsed;
+    const bool good = number >= 0 && number <= 9e15 && (!counts_ || number == std::floor(number));
     return good ? Outcome::number : Outcome::wrong;
   }
   std::array<char, 48> buffer{};

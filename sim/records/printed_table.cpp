@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/config/unicode.h"
 #include "sim/records/record_reader.h"
 
 namespace shardsim {
@@ -38,16 +39,8 @@ bool is_record_heading(std::string_view text) {
   return text.starts_with("-[ RECORD ") || text.starts_with("+-[ RECORD ");
 }
 
-/// The bytes that fill `columns` of a terminal. East Asian scripts and emoji take two each.
 std::size_t bytes_of_columns(std::string_view text, std::size_t columns) {
-  std::size_t size = 0;
-  for (std::size_t used = 0; size < text.size(); ++size) {
-    const auto first = static_cast<unsigned char>(text[size]);
-    if ((first & 0xc0) == 0x80) continue;
-    if (used >= columns) break;
-    used += (first >= 0xe3 && first <= 0xed) || first == 0xf0 ? 2 : 1;
-  }
-  return size;
+  return prefix_within_columns(text, columns).size();
 }
 
 std::string_view without_side_borders(std::string_view text, const PrintedLayout& layout) {

@@ -4,6 +4,9 @@
 #include <array>
 #include <cstring>
 
+#include "sim/config/text.h"
+#include "sim/config/unicode.h"
+
 namespace shardsim {
 
 namespace {
@@ -307,7 +310,7 @@ bool is_missing_value(std::string_view field) {
 }
 
 std::string field_excerpt(std::string_view field) {
-  std::string text{field.substr(0, 40)};
+  std::string text = escape_invalid_utf8(utf8_prefix(field, 40));
   for (char& c : text) {
     if (static_cast<unsigned char>(c) < 0x20) c = '?';
   }

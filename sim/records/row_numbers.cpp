@@ -17,11 +17,8 @@ bool starts_with_row_numbers(const TablePreview& preview) {
     return false;
   }
   double first = column.last;
-  for (const std::string& text : column.values) {
-    double number = first;
-    parse_double(text.data(), text.data() + text.size(), number);
-    first = std::min(first, number);
-  }
+  for (const std::string& text : column.values)
+    first = std::min(first, leading_double(text).value_or(first));
   return column.last - first < 1.1 * static_cast<double>(column.filled - 1);
 }
 

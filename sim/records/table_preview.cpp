@@ -9,6 +9,7 @@
 
 #include "sim/config/parse_double.h"
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/records/names.h"
 #include "sim/records/number_column.h"
 #include "sim/records/record_reader.h"
@@ -26,8 +27,9 @@ bool try_parse_number_field(std::string_view text, double& number) {
   // Accept a decimal comma. Dates don't match, because they have two separators.
   std::string point{text};
   if (std::ranges::count(point, ',') == 1) std::ranges::replace(point, ',', '.');
-  const auto [rest, error] = parse_double(point.data(), point.data() + point.size(), number);
-  return error == std::errc{} && rest == point.data() + point.size();
+  const std::optional<double> parsed = text_as_number<double>(point);
+  if (parsed) number = *parsed;
+  return parsed.has_value();
 }
 
 bool is_date_field(std::string_view text) {
@@ -236,7 +238,7 @@ TablePreview preview_table(LineReader& lines) {
   preview.columns.resize(sample.width);
   preview.names = true;
   for (std::size_t i = 0; i < sample.width; ++i) {
-    const std::string& name = preview.columns[i].name = first->fields[i];
+    const std::string& name = preview.columns[i].name = escape_invalid_utf8(first->fields[i]);
     // pandas writes an unnamed index as the first column.
     preview.names = preview.names && (!name.empty() || (i == 0 && sample.width > 1)) &&
                     !is_number_or_date_field(name);

@@ -15,7 +15,7 @@ namespace shardsim {
 
 /// Statistics of one column over the first rows of a table, for detecting its type and role.
 struct ColumnPreview {
-  std::string name{};  ///< the column's field in the first row
+  std::string name{};  ///< the column's field in the first row, with invalid UTF-8 escaped
   std::set<std::string, std::less<>> values{};
   std::size_t filled{};
   bool numbers{true};  ///< whether all fields are numbers

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/file_read.h"
 #include "sim/records/record_reader.h"
@@ -119,7 +120,8 @@ void TableReader::set_key_column(std::size_t column_index) {
 void TableReader::take_header(const RecordReader& rows) {
   header_line_ = rows.line_number();
   columns_.clear();
-  for (const std::string_view field : rows.fields()) columns_.emplace_back(trimmed_field(field));
+  for (const std::string_view field : rows.fields())
+    columns_.push_back(escape_invalid_utf8(trimmed_field(field)));
   while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
 }
 
@@ -231,7 +233,8 @@ TableReader::Found TableReader::next() {
     }
     // Concatenated files repeat their header.
     const auto same = [](std::string_view field, const std::string& name) {
-      return trimmed_field(field) == name;
+      field = trimmed_field(field);
+      return field == name || (name.find('\\') != name.npos && escape_invalid_utf8(field) == name);
     };
     const bool is_header = has_header_ && same(fields[0], columns_[0]) &&
                            std::ranges::equal(fields.first(columns_.size()), columns_, same);

@@ -11,6 +11,7 @@
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/fault_config.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/products/products.h"
 
@@ -185,7 +186,7 @@ class ProductDefaults {
         continue;
       }
       EventConfig join;
-      join.add_percent = std::fmin(std::fmax(std::strtod(text.c_str(), nullptr), 0), kMaxPercent);
+      join.add_percent = std::fmin(std::fmax(leading_double(text).value_or(0), 0), kMaxPercent);
       join.resolve_percentages(static_cast<std::uint32_t>(nodes),
                                static_cast<std::uint32_t>(per_shard));
       joining += join.add_nodes.value_or(0);

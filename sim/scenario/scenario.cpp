@@ -10,6 +10,7 @@
 #include "sim/cluster/listed_topology.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/setting_traits.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 #include "sim/scenario/challenge_bounds.h"
 
@@ -312,7 +313,7 @@ void add_unknown_cache_errors(const Scenario& scenario, std::vector<Problem>& er
   for (std::size_t i = 0; count > 0 && i < scenario.events.size(); ++i) {
     const EventConfig& e = scenario.events[i];
     for (const std::string& cache : e.caches()) {
-      if (!is_node_number(cache) || std::stoul(cache) < count) continue;
+      if (!is_node_number(cache) || text_as_number<std::uint32_t>(cache) < count) continue;
       errors.push_back({.setting = fmt::format("/events/{}/{}_caches", i,
                                                e.crash_caches.empty() ? "flush" : "crash"),
                         .what = fmt::format("there is no cache {} (/store/caches/count)", cache),

@@ -277,25 +277,24 @@ TEST(Partition, RefusesAFileWithoutKeys) {
             "shardsim: error: keys.txt: the file has no keys; expected one key per line\n");
 }
 
-// Keys are arbitrary bytes. All are counted, and the terminal and JSON output stay valid.
+// Keys are any bytes but NUL. All are counted, and the terminal and JSON output stay valid.
 TEST(Partition, AcceptsArbitraryBytesAsKeys) {
-  using namespace std::string_literals;
   const InFreshFolder folder{"partition_bytes"};
-  std::ofstream{"keys.txt", std::ios::binary} << "a\0b\n\xff\xfe\n\x1b[31mred\n\xff\xfe\n"s;
+  std::ofstream{"keys.txt", std::ios::binary} << "a\bb\n\xff\x31\n\x1b[31mred\n\xff\x31\n";
   const std::vector<std::string> command{"partition", "--key-file",   "keys.txt", "--nodes",
                                          "2",         "--strategies", "jump"};
   const Spoken said = say(command);
   EXPECT_EQ(said.status, 0) << said.err;
   EXPECT_NE(said.out.find("  a?b "), std::string::npos) << said.out;
   EXPECT_NE(said.out.find("  ?[31mred "), std::string::npos);
-  EXPECT_EQ(said.out.find('\xff'), std::string::npos);
+  EXPECT_NE(said.out.find(R"(  \xFF1 )"), std::string::npos);
   std::vector<std::string> json = command;
   json.emplace_back("--json");
   const auto metrics = nlohmann::json::parse(say(json).out);
   EXPECT_EQ(metrics["keys"], 3);
   EXPECT_EQ(metrics["hot_keys"][0]["share"], 0.5);
-  EXPECT_EQ(metrics["hot_keys"][0]["name"], "\u00ff\u00fe") << "a guess: Windows-1252";
-  EXPECT_EQ(metrics["hot_keys"][1]["name"], "a\0b"s);
+  EXPECT_EQ(metrics["hot_keys"][0]["name"], R"(\xFF1)");
+  EXPECT_EQ(metrics["hot_keys"][1]["name"], "a\bb");
 }
 
 TEST(Lab, RejectsInvalidStudyConfigs) {

@@ -2,7 +2,6 @@
 // small files with known totals. Nothing is random.
 #include <gtest/gtest.h>
 
-#include "advisor/sql/parse_tree.h"
 #include "sim/engine/error.h"
 #include "sim/tools/compare/compare_measured.h"
 #include "sim/tools/measurements/measurements.h"
@@ -79,7 +78,6 @@ Spoken fit_statement_export(const std::string& text) {
 }
 
 TEST(SavedFiles, StatementsThatAreCutOffAreRefused) {
-  if (!sql::has_sql_parser()) GTEST_SKIP();
   const InFreshFolder folder{"saved_cut"};
   EXPECT_TRUE(has_printed(
       fit_statement_export(
@@ -88,7 +86,6 @@ TEST(SavedFiles, StatementsThatAreCutOffAreRefused) {
 }
 
 TEST(SavedFiles, AnyTwoOfCallsTotalAndMeanGiveTheSameCosts) {
-  if (!sql::has_sql_parser()) GTEST_SKIP();
   const InFreshFolder folder{"saved_times"};
   const auto statements = [](const char* header, const char* cells) {
     const Spoken said = fit_statement_export(

@@ -20,6 +20,7 @@ namespace {
 
 TEST(Terminal, WidthCountsCodePointsWithoutStyleCodes) {
   EXPECT_EQ(display_width("abc"), 3U);
+  EXPECT_EQ(display_width("日本\xe9"), 8U);
   EXPECT_EQ(display_width("a█…"), 3U);
   EXPECT_EQ(display_width(std::string{kMark} + "3red" + kMark + "0"), 3U);
 }
@@ -29,6 +30,7 @@ TEST(Terminal, TruncatesWithEllipsis) {
   EXPECT_EQ(truncate_to_width("abcdef", 4, true), "abc…");
   EXPECT_EQ(truncate_to_width("abcdef", 4, false), "abc~");
   EXPECT_EQ(truncate_to_width("äöüß", 3, true), "äö…");
+  EXPECT_EQ(truncate_to_width("日本語", 4, true), "日…");
 }
 
 TEST(TextTable, ExportsEscapeSpecialCharacters) {
@@ -119,7 +121,8 @@ TEST(VisibleText, ReplacesControlCharacters) {
   EXPECT_EQ(shown("\x1b[31mred\x1b[2J\a\r\b\x7f"), "?[31mred?[2J????");
   EXPECT_EQ(shown("caf\u00e9 \u00a9 \u009b2J"), "caf\u00e9 \u00a9 ?2J");
   EXPECT_EQ(shown("a \u2026 \u2581 \u202egpj.exe\u2066"), "a \u2026 \u2581 ?gpj.exe?");
-  EXPECT_EQ(shown(std::string{kMark} + "x" + kMark + kMark + "1"), "?x?\x1b[1m");
+  EXPECT_EQ(shown(std::string{kMark} + "x" + kMark + kMark + "1"), "\\xFFx\\xFF\x1b[1m");
+  EXPECT_EQ(shown("caf\xe9 \x9b\xe2\x80\xc3\xa9\n"), "caf\\xE9 \\x9B\\xE2\\x80\u00e9\n");
 }
 
 TEST(TextTable, AlignsColumns) {

@@ -85,9 +85,6 @@ class Database:
         with tempfile.TemporaryDirectory() as name:
             def shardsim(*arguments: str) -> str:
                 done = subprocess.run([self.shardsim, *arguments], cwd=name, text=True, capture_output=True)
-                if "libpg_query" in done.stderr:
-                    print("skipped: shardsim was built without libpg_query")
-                    sys.exit(SKIPPED)
                 assert done.returncode == 0, done.stdout + done.stderr
                 return done.stdout
             Path(name, "schema.sql").write_text(schema)

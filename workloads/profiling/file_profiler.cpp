@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
@@ -401,7 +402,7 @@ void fill_key_statistics(const FileCounts& counts, FileProfile& facts) {
   facts.keys_of_law = fit.keys;
   facts.gap = max_cdf_error(curve, fit);
   for (KeyCensus::HotKey& key : counts.keys.hottest_keys(kMaxListedKeys)) {
-    facts.hottest.push_back({std::move(key.name), key.share});
+    facts.hottest.push_back({escape_invalid_utf8(key.name), key.share});
   }
   const auto listed = static_cast<double>(facts.hottest.size());
   const ZipfFit tail = fit_zipf(curve_without_top_keys(curve, listed), listed);

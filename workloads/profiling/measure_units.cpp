@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/records/column_roles.h"
 #include "sim/records/record_reader.h"
 
@@ -39,9 +40,13 @@ bool is_known_cell_unit(std::string_view unit) {
          is_listed_unit(kCellOnlyUnits, unit);
 }
 
-/// The text in lowercase, with plain spaces for no-break spaces.
-std::string normalized_quantity_text(std::string text) {
-  text = lower_case(text);
+/// The text in lowercase, with plain spaces for no-break spaces. Any other byte that is not UTF-8
+/// counts as a currency sign, which it is beside a number in a Windows spreadsheet.
+std::string normalized_quantity_text(std::string_view cell) {
+  std::string text;
+  split_at_invalid_utf8(
+      cell, [&](std::string_view valid) { text += lower_case(valid); },
+      [&](unsigned char byte) { text += byte == 0xa0 ? ' ' : '$'; });
   for (const std::string_view space : {"\xc2\xa0", "\xe2\x80\xaf"}) {
     for (std::size_t at = text.find(space); at != text.npos; at = text.find(space, at)) {
       text.replace(at, space.size(), 1, ' ');

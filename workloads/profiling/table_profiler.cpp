@@ -10,6 +10,7 @@
 #include "sim/cluster/types.h"
 #include "sim/config/parse_double.h"
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/records/names.h"
 #include "sim/records/record_reader.h"
 #include "workloads/profiling/key_census.h"
@@ -156,7 +157,8 @@ FileProfile::Column TableProfiler::column_value_statistics(std::size_t column) c
   for (std::size_t at = column; at < filled_.size(); at += columns_) filled += filled_[at];
   facts.empty_share = std::max(0.0, 1 - filled / requests_);
   if (values.empty()) return facts;
-  facts.top = {std::string{sample_[values[0].first_row].cell(column)}, values[0].requests / total};
+  facts.top = {escape_invalid_utf8(sample_[values[0].first_row].cell(column)),
+               values[0].requests / total};
 
   // The Zipf fit needs counts. Weights have an arbitrary unit, so they are scaled to a million.
   const bool weighted = requests_ != static_cast<double>(rows_);
@@ -168,7 +170,7 @@ FileProfile::Column TableProfiler::column_value_statistics(std::size_t column) c
     if (measured && facts.hottest.size() < kMaxListedValues) {
       const Row& row = sample_[v.first_row];
       facts.hottest.push_back(
-          {std::string{row.cell(column)}, v.requests / total, row.hashes[column]});
+          {escape_invalid_utf8(row.cell(column)), v.requests / total, row.hashes[column]});
     } else {
       values_by_count[count] += 1;
     }
@@ -208,10 +210,9 @@ double TableProfiler::column_mean_for_operation(std::size_t operation, std::size
   double requests = 0;
   for (const std::size_t r : rows_with_nonempty_cell(column, operation)) {
     const std::string_view cell = sample_[r].cell(column);
-    double number = NAN;
-    parse_double(cell.data(), cell.data() + cell.size(), number);
-    if (!std::isfinite(number)) continue;
-    sum += number * sample_[r].weight;
+    const std::optional<double> number = leading_double(cell);
+    if (!number) continue;
+    sum += *number * sample_[r].weight;
     requests += sample_[r].weight;
   }
   return requests > 0 ? sum / requests : NAN;

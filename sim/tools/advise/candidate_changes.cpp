@@ -10,6 +10,7 @@
 #include <set>
 
 #include "sim/config/explain.h"
+#include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/runs/result_file.h"
@@ -161,7 +162,7 @@ void CandidateChanges::remove_duplicates(const std::string& unchanged_config_tex
 
 bool CandidateChanges::adds_nodes(std::size_t change) const {
   return std::ranges::any_of(all_[change].settings, [this](const auto& setting) {
-    return setting.first == "/cluster/nodes" && std::stod(setting.second) > nodes_;
+    return setting.first == "/cluster/nodes" && leading_double(setting.second).value_or(0) > nodes_;
   });
 }
 

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/scenario.h"
@@ -118,8 +119,8 @@ class LikelyChanges {
     const char* pointer = "/store/rebalance/throttle";
     const JsonValue* value = value_at(resolved_, pointer);
     if (value == nullptr) return;
-    char* unit = nullptr;
-    const double size = std::strtod(value->text.c_str(), &unit);
+    std::string_view unit = value->text;
+    const double size = consume_double(unit).value_or(0);
     add_candidate_setting_change("slower migration", pointer,
                                  fmt::format("\"{:g}{}\"", size / 4, unit),
                                  "rebalancing takes longer");
@@ -221,8 +222,8 @@ class LikelyChanges {
       const std::string pointer = fmt::format("/store/capacity/{}_units", kind);
       const JsonValue* value = value_at(resolved_, pointer);
       if (value == nullptr) continue;
-      char* unit = nullptr;
-      const double rate = std::strtod(value->text.c_str(), &unit);
+      std::string_view unit = value->text;
+      const double rate = consume_double(unit).value_or(0);
       add_candidate_setting_change(fmt::format("more {} units", kind), pointer,
                                    fmt::format("\"{:.3g}{}\"", std::ceil(rate * factor), unit),
                                    "more capacity units");

@@ -62,7 +62,7 @@ void reject_non_json_formats(std::string_view text, const std::string& path) {
 }  // namespace
 
 std::string read_config_text(const std::string& path) {
-  std::string text = convert_to_utf8(read_entire_file(path));
+  std::string text = convert_to_utf8(read_entire_file(path), path);
   protect_input_file(std::filesystem::path{path});
   reject_non_json_formats(text, path);
   constexpr std::size_t kMaxBytes = std::size_t{8} << 20;

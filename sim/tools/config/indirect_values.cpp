@@ -7,6 +7,7 @@
 #include <map>
 
 #include "sim/cluster/derived_quantities.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/tools/config/workload_shorthands.h"
@@ -23,7 +24,7 @@ std::vector<DerivedQuantity> derived_quantities_of_point(const ConfigFile& confi
   if (keys == read.report.values.end() || value_at(point.config, "/workload/trace") != nullptr)
     return {};
   return read.scenario.system_part<DerivedQuantities>().derived_quantities(
-      std::stoull(keys->value));
+      text_as_number<std::uint64_t>(keys->value).value());
 }
 
 /// Computes them once for each distinct input, and not at all if all points share one.

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/config/text.h"
 #include "sim/config/value_origin.h"
@@ -201,7 +202,8 @@ class StrengthSetter {
     set_value(change, path, value);
     if (strength.value > 0 || !change.is_array()) return;
     // Requests, crowds and events of size 0 are left out.
-    change.elements.erase(change.elements.begin() + std::stol(path.substr(1)));
+    change.elements.erase(change.elements.begin() +
+                          text_as_number<int>(split_at_each(path, '/')[1]).value());
     if (is_first_crowd || change.elements.empty()) challenge_.changes.erase(change_);
   }
 

@@ -66,11 +66,7 @@ void add_redis_script_usage(std::vector<CounterSnapshot>& snapshots,
 
 }  // namespace
 
-double leading_number(std::string_view text) {
-  double number = kNotMeasured;
-  parse_double(text.data(), text.data() + text.size(), number);
-  return number;
-}
+double leading_number(std::string_view text) { return leading_double(text).value_or(kNotMeasured); }
 
 std::vector<MeasuredSpan> spans_between_snapshots(const std::vector<CounterSnapshot>& counters,
                                                   const std::string& file) {

@@ -7,7 +7,9 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "sim/config/parse_double.h"
 #include "sim/config/readable.h"
+#include "sim/config/text.h"
 
 namespace shardsim {
 
@@ -18,7 +20,7 @@ std::string insert_interval_half_width(const std::string& text, const Estimate& 
   const std::size_t digits = std::min(text.find_first_not_of("0123456789.-+e"), text.size());
   const std::size_t point = std::min(text.find('.'), digits);
   const int decimals = static_cast<int>(digits - std::min(point + 1, digits));
-  const double shown = std::strtod(text.c_str(), nullptr);
+  const double shown = leading_double(trimmed(text, "+")).value_or(0);
   const double within = estimate.within * (shown == 0 ? 1 : std::abs(shown / estimate.value));
   if (within < 0.5 * std::pow(10, -decimals)) return text;
   return fmt::format("{} ± {:.{}f}{}", text.substr(0, digits), within, decimals,

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 
 namespace shardsim {
 
@@ -50,19 +51,15 @@ constexpr std::string_view kStyleCodes = "012345K";
 constexpr std::array kAnsiSequences{"\x1b[0m",  "\x1b[1m",  "\x1b[2m", "\x1b[31m",
                                     "\x1b[32m", "\x1b[33m", "\r\x1b[K"};
 
-/// The UTF-8 lead byte of U+0080 to U+00BF, whose lower half are the C1 control characters.
-constexpr char kC1LeadByte = '\xc2';
-/// The UTF-8 lead byte of U+2000 to U+2FFF, which include bidirectional formatting characters and
-/// line separators.
-constexpr char kPunctuationLeadByte = '\xe2';
-
-/// Whether a character with one of these lead bytes must be replaced.
-bool is_unicode_control(std::string_view bytes) {
-  const auto last = static_cast<unsigned char>(bytes.back());
-  if (bytes[0] == kC1LeadByte) return last >= 0x80 && last < 0xa0;
-  if (bytes.size() < 3) return false;
-  return bytes[1] == '\x80' ? last == 0x8e || last == 0x8f || (last >= 0xa8 && last <= 0xae)
-                            : last >= 0xa6 && last <= 0xa9;
+/// Whether a character is a control other than newline and tab, a line separator or a
+/// bidirectional formatting character. UTF-8 sorts like its code points.
+bool is_control_character(std::string_view character) {
+  const auto is_between = [&](std::string_view first, std::string_view last) {
+    return character >= first && character <= last;
+  };
+  return (character < " " && character != "\n" && character != "\t") ||
+         is_between("\x7f", "\xc2\x9f") || is_between("\xe2\x80\x8e", "\xe2\x80\x8f") ||
+         is_between("\xe2\x80\xa8", "\xe2\x80\xae") || is_between("\xe2\x81\xa6", "\xe2\x81\xa9");
 }
 
 /// Whether a line must not break between two words: a number and its unit or its "±".
@@ -97,8 +94,7 @@ std::size_t end_of_unbreakable_words(std::string_view text, std::size_t at) {
 
 bool needs_sanitizing(char c) {
   const auto byte = static_cast<unsigned char>(c);
-  return (byte < ' ' && c != '\n' && c != '\t') || byte == 0x7f || c == kMark || c == kC1LeadByte ||
-         c == kPunctuationLeadByte;
+  return (byte < ' ' && c != '\n' && c != '\t') || byte >= 0x7f;
 }
 
 }  // namespace
@@ -131,25 +127,16 @@ std::string format_heading(const Terminal& terminal, std::string_view text) {
 }
 
 std::size_t display_width(std::string_view text) {
-  std::size_t columns = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == kMark) {
-      ++i;
-    } else if (!is_utf8_continuation_byte(text[i])) {
-      ++columns;
-    }
-  }
-  return columns;
+  std::string plain{text};
+  for (std::size_t at = 0; (at = plain.find(kMark, at)) != std::string::npos;) plain.erase(at, 2);
+  return text_columns(escape_invalid_utf8(plain));
 }
 
 std::string truncate_to_width(std::string_view text, std::size_t width, bool utf8) {
   if (display_width(text) <= width) return std::string{text};
   if (width == 0) return {};
-  std::size_t end = 0;
-  for (std::size_t columns = 0; end < text.size(); ++end) {
-    if (!is_utf8_continuation_byte(text[end]) && ++columns == width) break;
-  }
-  return std::string{text.substr(0, end)} + (utf8 ? "…" : "~");
+  return std::string{prefix_within_columns(escape_invalid_utf8(text), width - 1)} +
+         (utf8 ? "…" : "~");
 }
 
 std::string format_horizontal_bar(double filled_fraction, std::size_t width, bool utf8) {
@@ -204,30 +191,16 @@ void print_message(const Terminal& terminal, std::string_view message) {
 }
 
 void VisibleText::Buffer::put(char c) {
-  const std::string first = std::exchange(pending_, {});
-  if (first.starts_with(kMark)) {
-    if (const std::size_t code = kStyleCodes.find(c); code != std::string_view::npos) {
-      to_ << kAnsiSequences[code];
-      return;
-    }
-    to_.put('?');
-  } else if (!first.empty()) {
-    const std::string character = first + c;
-    if (character == "\xe2\x80" || character == "\xe2\x81") {
-      pending_ = character;
-      return;
-    }
-    if (is_unicode_control(character)) {
-      to_.put('?');
-      return;
-    }
-    to_ << first;
+  if (pending_.size() == 1 && pending_[0] == kMark && kStyleCodes.find(c) != kStyleCodes.npos) {
+    pending_.clear();
+    to_ << kAnsiSequences[kStyleCodes.find(c)];
+    return;
   }
-  if (c == kC1LeadByte || c == kMark || c == kPunctuationLeadByte) {
-    pending_ = c;
-  } else {
-    to_.put(needs_sanitizing(c) ? '?' : c);
-  }
+  if (!is_utf8_continuation_byte(c)) to_ << escape_invalid_utf8(std::exchange(pending_, {}));
+  pending_ += c;
+  if (!is_valid_utf8(pending_)) return;
+  to_ << (is_control_character(pending_) ? "?" : pending_);
+  pending_.clear();
 }
 
 VisibleText::Buffer::int_type VisibleText::Buffer::overflow(int_type c) {

@@ -43,7 +43,7 @@ std::string with_text_style(const Terminal& terminal, Ink ink, std::string_view 
 /// A bold line after an empty line.
 std::string format_heading(const Terminal& terminal, std::string_view text);
 
-/// The width of a text in columns: its number of code points, not counting style codes.
+/// The columns that a text takes when VisibleText prints it.
 std::size_t display_width(std::string_view text);
 
 /// Truncates a text to `width` columns. A truncated text ends in "…", or in "~" without UTF-8.
@@ -67,13 +67,13 @@ void print_message(const Terminal& terminal, std::string_view message);
 void print_problem(const Terminal& terminal, Problem::Kind kind, const Problem& problem);
 
 /// A style code is this byte and one character, which VisibleText translates to an ANSI escape
-/// sequence. The byte never occurs in valid UTF-8, so configs, keys and file names cannot inject
+/// sequence. The byte never occurs in valid UTF-8, so configs and escaped keys cannot inject
 /// escape sequences.
 inline constexpr char kMark = '\xff';
 
 /// A stream that sanitizes terminal output. It translates style codes to ANSI escape sequences, and
 /// prints "?" for bidirectional formatting characters and for control characters other than newline
-/// and tab.
+/// and tab, and escapes bytes that are not UTF-8.
 class VisibleText final : public std::ostream {
  public:
   explicit VisibleText(std::ostream& to) : std::ostream(nullptr), buffer_(to) { rdbuf(&buffer_); }

@@ -12,6 +12,7 @@
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/config/json_text.h"
+#include "sim/config/parse_double.h"
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/diagnosis/bottleneck.h"
@@ -58,7 +59,7 @@ std::size_t nodes_added_by_event(const Json& config, const Json& event) {
   const Json replication = config.value("/store/replication"_json_pointer, Json::object());
   const bool dedicated = replication.value("replica_sets", "") == "dedicated";
   EventConfig join;
-  join.add_percent = std::strtod(added.get<std::string>().c_str(), nullptr);
+  join.add_percent = leading_double(added.get<std::string>()).value_or(0);
   join.resolve_percentages(config.at("cluster").at("nodes").get<std::uint32_t>(),
                            dedicated ? replication.value("replicas", 1u) : 1);
   return join.add_nodes.value_or(0);

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/parse_double.h"
 #include "sim/metrics/resource_kinds.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
@@ -25,7 +26,9 @@ Json abridged_timeline(Json timeline) {
   for (Json& column : timeline) {
     if (!column.is_array()) continue;
     for (Json& value : column) {
-      if (value.is_number_float()) value = std::stod(fmt::format("{:.3g}", value.get<double>()));
+      if (!value.is_number_float()) continue;
+      const double exact = value.get<double>();
+      value = text_as_number<double>(fmt::format("{:.3g}", exact)).value_or(exact);
     }
   }
   return timeline;

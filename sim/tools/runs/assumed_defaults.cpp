@@ -9,6 +9,7 @@
 
 #include "sim/cluster/derived_quantities.h"
 #include "sim/cluster/stated_assumptions.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/config/text.h"
@@ -325,7 +326,7 @@ class AssumedDefaults {
       add("/workload", "skew affects only the load, not the stored data", possible);
     if (is_any_swept(setup_, traits_of_setup(setup_).inputs_of_assumptions)) return;
     const std::string count = has_trace ? "" : setup_.setting_as_text("/workload/keys/count");
-    const std::uint64_t keys = std::strtoull(count.c_str(), nullptr, 10);
+    const std::uint64_t keys = text_as_number<std::uint64_t>(count).value_or(0);
     for (std::string& text : system.derived_assumptions(keys)) add("/workload", std::move(text));
     add_derived_quantities(keys);
   }

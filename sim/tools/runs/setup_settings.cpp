@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "sim/config/parse_double.h"
 #include "sim/config/readable.h"
 #include "sim/config/value_origin.h"
 #include "sim/scenario/product_defaults.h"
@@ -155,7 +156,7 @@ std::string SetupSettings::key_count_text() const {
   const bool has_table = find_setting("/table/rows") != nullptr;
   const std::string count = setting_as_text(has_table ? "/table/rows" : "/workload/keys/count");
   if (count.empty() || (!has_table && is_supplied_workload(kKeyCountTarget))) return {};
-  return readable_count(std::strtod(count.c_str(), nullptr)) + (has_table ? " rows" : " keys");
+  return readable_count(leading_double(count).value_or(0)) + (has_table ? " rows" : " keys");
 }
 
 std::string SetupSettings::data_size_text() const {

@@ -8,6 +8,7 @@
 #include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
 #include "sim/config/nearest.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
@@ -23,9 +24,7 @@ namespace {
 /// `value` with this text instead, as a number if the text is one.
 JsonValue json_value_with_text(JsonValue value, std::string_view text) {
   value.text = text;
-  char* end = nullptr;
-  std::strtod(value.text.c_str(), &end);
-  if (*end == '\0') value.kind = JsonValue::Kind::number;
+  if (text_as_number<double>(value.text)) value.kind = JsonValue::Kind::number;
   return value;
 }
 

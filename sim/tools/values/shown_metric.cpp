@@ -38,8 +38,7 @@ ShownMetric parse_shown_metric(std::string_view column_spec) {
     return {.metric = std::string{column_spec}};
   ShownMetric shown{.metric = std::string{column_spec.substr(0, end)},
                     .sign = std::string{column_spec.substr(end + 1, bound - end - 1)}};
-  parse_double(column_spec.data() + bound + 1, column_spec.data() + column_spec.size(),
-               shown.bound);
+  shown.bound = leading_double(column_spec.substr(bound + 1)).value_or(shown.bound);
   return shown;
 }
 

@@ -141,12 +141,6 @@ TEST(OtherDatabases, VtKeysGivesJoinsFiltersAndCalls) {
   EXPECT_EQ(tables[1]["where"].size(), 1U);
 }
 
-TEST(SqlParser, BuildWithoutItSaysWhatIsMissing) {
-  if (sql::has_sql_parser()) GTEST_SKIP() << "built with libpg_query";
-  const InFreshFolder folder{"sql_missing"};
-  EXPECT_TRUE(shows(fit_support::fit_text(kShop), {"libpg-query-dev"}));
-}
-
 TEST_F(Logs, InterleavedSessionsAreSeparatedUnderCommonPrefixes) {
   for (const char* prefix : {"2026-01-05 10:00:00 UTC [{}] app@shop ",
                              "2026-01-05 10:00:00 UTC:10.0.0.1(5432):app@shop:[{}]:",

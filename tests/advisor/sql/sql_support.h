@@ -23,13 +23,9 @@ inline constexpr const char* kShop = R"(
   CREATE TABLE items (order_id bigint REFERENCES orders, sku text, PRIMARY KEY (order_id, sku));
 )";
 
-/// Runs `fit` in a temporary folder. Skips the test in a build without libpg_query.
+/// Runs `fit` in a temporary folder.
 class SqlFit : public testing::Test {
  protected:
-  void SetUp() override {
-    if (!sql::has_sql_parser()) GTEST_SKIP() << "built without libpg_query";
-  }
-
   /// Fits files with these contents, and returns the screen.
   static std::string fit(const std::vector<std::string>& contents,
                          const std::vector<std::string>& options = {}) {

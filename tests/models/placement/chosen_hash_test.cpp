@@ -91,7 +91,7 @@ TEST(ChosenHash, ElasticsearchHashesUtf16) {
   EXPECT_EQ(murmur3_32_of_utf16("hello wor"), 0xe7744d61u);
   EXPECT_EQ(murmur3_32_of_utf16(kPangram), 0xe07db09cu);
   EXPECT_EQ(murmur3_32_of_utf16("😀"), murmur3_32({"\x3d\xd8\x00\xde", 4}));
-  EXPECT_EQ(murmur3_32_of_utf16("a\xff"), murmur3_32_of_utf16("a\uFFFD"));
+  EXPECT_EQ(murmur3_32_of_utf16("a\xff"), murmur3_32_of_utf16("a\u00FF"));
 }
 
 TEST(ChosenHash, ElasticsearchRoutesByTheFloorModulusOfASignedHash) {

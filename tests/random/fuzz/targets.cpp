@@ -212,7 +212,8 @@ void parse_expression(std::string_view input) {
 void parse_config(std::string_view input) {
   // A config could name any file of this machine, including standard input.
   if (input.find("file") != input.npos) return;
-  config_from_text(convert_to_utf8(std::string{input}), "/nonexistent/config.json", {}, built_in());
+  config_from_text(convert_to_utf8(std::string{input}, "config.json"), "/nonexistent/config.json",
+                   {}, built_in());
 }
 
 void parse_result(std::string_view input) {
@@ -257,7 +258,6 @@ void parse_postgres_log(std::string_view input) {
 
 /// Recognizes and translates any SQL input, as `fit` does.
 void parse_sql_input(std::string_view input) {
-  if (!sql::has_sql_parser()) return;
   const TemporaryFile file{input};
   sql::Application application{{sql::recognize_input(file.path())}, true};
   const sql::Inference inference = complete_catalog(application.catalog(), application.workload());

@@ -130,8 +130,8 @@ TEST(JsonFile, SyntaxErrorsGiveLocationAndFix) {
        {"c.json:1: not JSON: unescaped control character in a string; use an escape such as \\t\n  "
         "{\"a\": \" \"}\n         ^"}},
       {"{\"a\": \"\xFF\"}",
-       {"c.json:1: not JSON: this character is not UTF-8\n  {\"a\": \"\xEF\xBF\xBD\"}\n         "
-        "^"}},
+       {"c.json:1: not JSON: this character is not UTF-8\n  {\"a\": \"\\xFF\"}\n         ^"}},
+      {"{} // \xE9", {"c.json:1: not JSON: this character is not UTF-8\n  {} // \\xE9\n        ^"}},
       {"{} {}",
        {"c.json:1: not JSON: unexpected content after the top-level value\n  {} {}\n     ^"}},
       {"{ /* x",

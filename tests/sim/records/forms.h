@@ -24,12 +24,12 @@ inline std::string replaced(std::string text, std::string_view from, std::string
   return text;
 }
 
-/// Encodes ASCII as UTF-16 or UTF-32, with `size` bytes per character.
-inline std::string wide(const std::string& text, std::size_t size, bool big_endian) {
+/// Encodes ASCII as UTF-16.
+inline std::string wide(const std::string& text, bool big_endian) {
   std::string out;
   for (const char c : text) {
-    std::string letter(size, '\0');
-    letter[big_endian ? size - 1 : 0] = c;
+    std::string letter(2, '\0');
+    letter[big_endian ? 1 : 0] = c;
     out += letter;
   }
   return out;
@@ -63,10 +63,8 @@ inline std::vector<Form> text_file_forms() {
   const auto half = [](const std::string& t) { return t.find('\n', t.size() / 2) + 1; };
   return {
       {"mark", [](std::string t) { return "\xef\xbb\xbf" + t; }},
-      {"utf16le", [](std::string t) { return "\xff\xfe" + wide(t, 2, false); }},
-      {"utf16be", [](std::string t) { return "\xfe\xff" + wide(t, 2, true); }},
-      {"utf16_without_mark", [](std::string t) { return wide(t, 2, false); }},
-      {"utf32", [](std::string t) { return "\xff\xfe\0\0"s + wide(t, 4, false); }},
+      {"utf16le", [](std::string t) { return "\xff\xfe" + wide(t, false); }},
+      {"utf16be", [](std::string t) { return "\xfe\xff" + wide(t, true); }},
       {"windows_lines", [](std::string t) { return replaced(t, "\n", "\r\n"); }},
       {"old_mac_lines", [](std::string t) { return replaced(t, "\n", "\r"); }},
       {"no_last_line_break", [](std::string t) { return t.substr(0, t.size() - 1); }},
@@ -81,7 +79,7 @@ inline std::vector<Form> text_file_forms() {
          return "\x50\x2a\x4d\x18\x04\0\0\0abcd"s + zstd(t.substr(0, half(t))) +
                 "\x50\x2a\x4d\x18\x04\0\0\0abcd"s + zstd(t.substr(half(t)));
        }},
-      {"utf16_in_gzip", [](std::string t) { return gzipped("\xff\xfe" + wide(t, 2, false)); }},
+      {"utf16_in_gzip", [](std::string t) { return gzipped("\xff\xfe" + wide(t, false)); }},
   };
 }
 

@@ -365,8 +365,6 @@ TEST(Forms, AmbiguousOrMalformedFilesAreRejected) {
       {keys.c_str(), "id,time,customer\n1,2024-03-01,ann\n2,2024-03-02,bob\n",
        "selects the key column"},
       {keys.c_str(), "key,requests\na,5\nb,\nc,7\n", "f:3: column \"requests\""},
-      {keys.c_str(), "\x89PNG\r\n\x1a\n\x01\x02\x03\x04\x05\x06\x07\x0e\x0f\x10\x11",
-       "f: this is not a text file"},
       {trace.c_str(), "time;customer;amount\n1,591;ann;5\n2,045;bob;5\n", "is 1.591 or 1591"},
       {rate.c_str(), "time;rate\n09:00;1.200\n10:00;1.370\n", "is 1.2 or 1200"},
   };

@@ -25,14 +25,14 @@ namespace {
 
 using Cells = std::vector<std::vector<std::u32string>>;
 
-enum class Encoding { utf8, utf8_mark, windows_1252, utf16le, utf16be, utf32le, utf32be, count };
+enum class Encoding { utf8, utf8_mark, windows_1252, utf16le, utf16be, count };
 enum class Arrival { file, pipe, redirect, count };
 
 /// Encodes independently of the reader. Windows-1252 is limited to Latin-1 and the euro sign.
 std::string encoded(const std::u32string& text, Encoding encoding) {
   std::string out;
   const auto put = [&](char32_t byte) { out += static_cast<char>(byte); };
-  const bool big = encoding == Encoding::utf16be || encoding == Encoding::utf32be;
+  const bool big = encoding == Encoding::utf16be;
   const auto unit = [&](char32_t value, int bytes) {
     for (int i = 0; i < bytes; ++i) put(value >> 8 * (big ? bytes - 1 - i : i) & 0xff);
   };
@@ -40,8 +40,6 @@ std::string encoded(const std::u32string& text, Encoding encoding) {
   for (const char32_t c : (mark ? U"\ufeff" : U"") + text) {
     if (encoding == Encoding::windows_1252) {
       put(c == U'€' ? 0x80 : c);
-    } else if (encoding >= Encoding::utf32le) {
-      unit(c, 4);
     } else if (encoding >= Encoding::utf16le) {
       if (c >= 0x10000) unit(0xd800 + ((c - 0x10000) >> 10), 2);
       unit(c >= 0x10000 ? 0xdc00 + (c & 0x3ff) : c, 2);
@@ -110,11 +108,7 @@ class RandomTable {
     // Blanks separate only in tables that have no other separator.
     if (separator != U' ') alphabet += U",;|\t\n";
     std::u32string text = U"x";
-    for (std::size_t n = below(8); n > 0; --n) {
-      text += alphabet[below(alphabet.size())];
-      // Adjacent letters of Windows-1252 can be valid UTF-8, which no reader can tell apart.
-      if (encoding == Encoding::windows_1252 && text.back() >= 0x80) text += U'z';
-    }
+    for (std::size_t n = below(8); n > 0; --n) text += alphabet[below(alphabet.size())];
     return text + U"y";
   }
   std::mt19937 random_;
@@ -134,14 +128,16 @@ class RedirectedInput {
   Descriptor original_{::dup(STDIN_FILENO)};
 };
 
-/// Reads the table with two readers in turn, which must not share an offset.
-void expect_cells(const std::string& path, const Cells& cells) {
+/// Reads the table with two readers in turn, which must not share an offset. Only UTF-16 is
+/// converted.
+void expect_cells(const std::string& path, const Cells& cells, Encoding encoding = Encoding::utf8) {
+  if (encoding != Encoding::windows_1252) encoding = Encoding::utf8;
   std::array readers{TableReader{path, "t", "table", {"key", "time"}},
                      TableReader{path, "t", "table", {"time"}}};
   ASSERT_EQ(readers[0].file_column_of(0), 1U);
   for (std::size_t row = 1; row < cells.size(); ++row) {
     std::vector<std::string> written;
-    for (const std::u32string& cell : cells[row]) written.push_back(encoded(cell, Encoding::utf8));
+    for (const std::u32string& cell : cells[row]) written.push_back(encoded(cell, encoding));
     for (TableReader& reader : readers) {
       ASSERT_EQ(reader.next(), TableReader::Found::row) << "row " << row << reader.last_row_error();
       ASSERT_EQ(std::vector<std::string>(reader.fields().begin(), reader.fields().end()), written);
@@ -162,16 +158,16 @@ TEST(TableRoundTrip, ReturnsTheCellsThatWereWritten) {
     if (table.arrival == Arrival::pipe) {
       ASSERT_EQ(::mkfifo(path.c_str(), 0600), 0);
       std::thread writer{write};
-      EXPECT_NO_THROW(expect_cells(path, table.cells));
+      EXPECT_NO_THROW(expect_cells(path, table.cells, table.encoding));
       writer.join();
       continue;
     }
     write();
     if (table.arrival == Arrival::file) {
-      expect_cells(path, table.cells);
+      expect_cells(path, table.cells, table.encoding);
     } else {
       const RedirectedInput input{path};
-      expect_cells("-", table.cells);
+      expect_cells("-", table.cells, table.encoding);
     }
   }
 }

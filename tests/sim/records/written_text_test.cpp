@@ -57,8 +57,10 @@ TEST(WrittenText, ConfigIsReadWithByteOrderMarkOrAsUtf16) {
   const Spoken plain = check(config);
   EXPECT_EQ(plain.status, 0) << plain.err;
   EXPECT_EQ(check("\xef\xbb\xbf" + config).err, plain.err);
-  EXPECT_EQ(check("\xff\xfe" + forms::wide(config, 2, false)).err, plain.err);
-  EXPECT_EQ(check("\xfe\xff" + forms::wide(config, 2, true)).err, plain.err);
+  EXPECT_EQ(check("\xff\xfe" + forms::wide(config, false)).err, plain.err);
+  EXPECT_EQ(check("\xfe\xff" + forms::wide(config, true)).err, plain.err);
+  EXPECT_EQ(check(forms::wide(config, false)).status, 2) << "UTF-16 without its mark";
+  EXPECT_EQ(check(config + '\0' + "more").status, 2);
 }
 
 TEST(WrittenText, OversizedConfigIsRejected) {
