@@ -5,7 +5,7 @@
 #include "sim/tools/output/data_table.h"
 
 // The tables of the terminal and of reports. They are built from the member `sharding` of
-// summary.json, so that stored results get them too. Earlier releases wrote fewer members.
+// summary.json, so that stored results get them too. A table may lack its members.
 
 namespace shardsim {
 

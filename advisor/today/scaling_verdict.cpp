@@ -209,9 +209,8 @@ OptionsJson scaling_options_json(const ScalingOptions& all) {
 
 Document scaling_options_document(const OptionsJson& today, Verbosity level) {
   Document doc;
-  // A summary of an earlier release has no caveats apart from its notes.
-  if (level != Verbosity::verbose && today.contains("caveats")) {
-    for (const OptionsJson& caveat : today["caveats"]) doc.note(caveat.get<std::string>());
+  if (level != Verbosity::verbose) {
+    for (const OptionsJson& caveat : today.at("caveats")) doc.note(caveat.get<std::string>());
     return doc.summary(today.at("verdict").get<std::string>());
   }
   const bool has_growth = today.at("options").at(0).at("months_until_full").is_number();

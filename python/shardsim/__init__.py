@@ -9,7 +9,17 @@ Every function runs the shardsim binary and reads the files that it writes. See 
 from ._commands import Config, capacity, fit, partition, run, sweep
 from ._errors import ConfigError, ExpectationWarning, Problem, RunError, ShardsimError, ShardsimWarning
 from ._protocol import Move, Node, Partition, Placement, PlacementNode, PlacementRequest, Planner, PlanRequest
-from ._results import CapacityResult, FittedConfig, PartitionResult, Report, Result, RunResult, SweepResult, load
+from ._results import (
+    CapacityResult,
+    FittedConfig,
+    PartitionResult,
+    Report,
+    ReportDataResult,
+    Result,
+    RunResult,
+    SweepResult,
+    load,
+)
 
 __all__ = [
     "CapacityResult",
@@ -28,6 +38,7 @@ __all__ = [
     "Planner",
     "Problem",
     "Report",
+    "ReportDataResult",
     "Result",
     "RunError",
     "RunResult",

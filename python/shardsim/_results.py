@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import html
-import json
 import os
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -15,6 +14,7 @@ from . import _tables
 from ._arguments import option_arguments
 from ._binary import call_binary
 from ._errors import ConfigError, ShardsimError
+from ._stored import read_json, read_json_files, read_tables
 from ._tables import Row
 
 if TYPE_CHECKING:
@@ -23,20 +23,8 @@ if TYPE_CHECKING:
 StrPath = str | os.PathLike[str]
 
 
-def _read_json(path: Path) -> dict[str, Any]:
-    try:
-        data = json.loads(path.read_bytes())
-    except OSError as error:
-        raise ConfigError(f"{path}: can't be read: {error.strerror}") from None
-    except ValueError as error:
-        raise ConfigError(f"{path}: is not a shardsim result: {error}") from None
-    if not isinstance(data, dict):
-        raise ConfigError(f"{path}: is not a shardsim result")
-    return data
-
-
 def _metrics_with_demand(result: dict[str, Any]) -> dict[str, Any]:
-    """The commands address a result's `demand` as a group of its metrics. Earlier releases wrote none."""
+    """The commands address a result's `demand` as a group of its metrics."""
     return dict(result["metrics"]) | ({"demand": result["demand"]} if "demand" in result else {})
 
 
@@ -171,7 +159,7 @@ class RunResult(Result):
 
     @property
     def demand(self) -> dict[str, Any]:
-        """The demand on each resource, which may exceed 1, and its parts. Empty for results of earlier releases."""
+        """The demand on each resource, which may exceed 1, and its parts. Empty if the result has none."""
         return dict(self.data.get("demand", {}))
 
     def _runs(self) -> Iterator[tuple[Row, Row, dict[str, Any]]]:
@@ -191,13 +179,14 @@ class SweepResult(Result):
 
     def __init__(self, path: Path, data: dict[str, Any]) -> None:
         super().__init__(path, data)
-        self._csv = {name: (path / f"{name}.csv").read_text("utf-8") for name in ("points", "index")
-                     if data and (path / f"{name}.csv").exists()}
+        self._csv = read_tables(path) if data else {}
 
     def _points(self) -> DataFrame:
         if "points" in self._csv:
             return _tables.from_csv(self._csv["points"])
-        return _tables.from_rows(_tables.design_rows(self.data))  # early releases wrote no points.csv
+        if self.data:
+            raise ConfigError(f"{self.path}: has no points.csv; run the sweep again to write it")
+        return _tables.from_rows([])
 
     def _runs(self) -> Iterator[tuple[Row, Row, dict[str, Any]]]:
         self._check_unchanged()
@@ -209,9 +198,10 @@ class SweepResult(Result):
         index = _tables.from_csv(self._csv["index"])
         # The index begins with the file, the swept settings, the replication and the seed.
         key_columns = list(index.columns[: list(index.columns).index("seed") + 1])
+        results = read_json_files([self.path / file for file in index["file"][index["error"] == ""]])
         for record in index.to_dict("records"):
             row = {str(name): value for name, value in record.items()}
-            metrics = {} if row["error"] else _metrics_with_demand(_read_json(self.path / row["file"]))
+            metrics = {} if row["error"] else _metrics_with_demand(next(results))
             yield row, {name: row[name] for name in key_columns}, metrics
 
 
@@ -246,22 +236,36 @@ class CapacityResult(Result):
         return _tables.from_rows(map(_tables.scalars, self.data["strategies"]))
 
 
+class ReportDataResult(Result):
+    """The data of a report, as `capacity --out`, `breakeven --out` and `report --data` write it."""
+
+    @property
+    def answer(self) -> str:
+        """The conclusion of each section in words. Its wording is not an interface."""
+        return "\n".join(section.get("answer", "") for section in self.data["sections"])
+
+    def _points(self) -> DataFrame:
+        return _tables.from_rows(_tables.section_point_rows(self.data))
+
+
 def _run_files(folder: Path) -> list[Path]:
     return sorted(folder.glob("[0-9][0-9][0-9]*.json"))
 
 
 def load(path: StrPath) -> Result:
-    """Reads a result file, a sweep's folder or saved output of `shardsim capacity --json`."""
+    """Reads a result file, a sweep's folder, the data of a report, or saved output of `shardsim capacity --json`."""
     path = Path(os.path.abspath(path))
     if path.is_dir():
         if (path / "summary.json").exists():
-            return SweepResult(path, _read_json(path / "summary.json"))
+            return SweepResult(path, read_json(path / "summary.json"))
         if _run_files(path):
             return SweepResult(path, {})
         raise ConfigError(f"{path}: the folder has no results of a sweep")
-    data = _read_json(path)
+    data = read_json(path)
     if "metrics" in data and "config_hash" in data:
         return PartitionResult(path, data) if "strategies" in data["metrics"] else RunResult(path, data)
     if "strategies" in data and "objective" in data:
         return CapacityResult(path, data)
-    raise ConfigError(f"{path}: is not a result of run, sweep, partition or capacity --json")
+    if "sections" in data:
+        return ReportDataResult(path, data)
+    raise ConfigError(f"{path}: is not a result of run, sweep, partition, capacity or breakeven")

@@ -92,24 +92,17 @@ def _setting_cell(value: Any) -> Any:
     return json.dumps(value) if isinstance(value, (dict, list)) else value
 
 
-def design_rows(summary: Mapping[str, Any]) -> list[Row]:
-    """The rows of points.csv as far as summary.json has them: no ranks, and bounds only for compared metrics."""
+def section_point_rows(report: Mapping[str, Any]) -> list[Row]:
+    """One row per section and design, with columns named as in points.csv, and the sized cluster if there is one."""
     rows = []
-    for design in summary.get("compared", []):
-        settings = {_dotted(pointer): _setting_cell(value) for pointer, value in design["values"].items()}
-        name = settings.get("name", ", ".join(map(str, settings.values())) or "the defaults")
-        row = {"design": name, **settings, "runs": design["runs"], "rank": math.nan, "flag": ""}
-        compared = design.get("metrics", {})
-        runs = [run.get("metrics", {}) for run in summary["points"] if run["values"] == design["values"]]
-        for metric in dict.fromkeys(metric for metrics in (compared, *runs) for metric in metrics):
-            if metric in compared:
-                mean, half_width = _cell(compared[metric]["value"]), _cell(compared[metric]["within"])
-            else:
-                values = [_cell(run[metric]) for run in runs if metric in run]
-                mean, half_width = sum(values) / len(values), math.nan
-            column = _dotted(metric)
-            row |= {f"{column}.mean": mean, f"{column}.low": mean - half_width, f"{column}.high": mean + half_width}
-        rows.append(row)
+    for section in report["sections"]:
+        for point in section["points"]:
+            row = {"section": section["name"], "design": point["label"]}
+            row |= {_dotted(pointer): _setting_cell(value) for pointer, value in point["values"].items()}
+            for metric, estimate in point["metrics"].items():
+                column, mean, half_width = _dotted(metric), _cell(estimate["value"]), _cell(estimate["within"])
+                row |= {f"{column}.mean": mean, f"{column}.low": mean - half_width, f"{column}.high": mean + half_width}
+            rows.append(row | scalars({"sized": point.get("sized") or {}}))
     return rows
 
 
@@ -127,7 +120,7 @@ def _imbalance_of_demand(measurements: list[Row]) -> Any:
 
 
 def scored_design_rows(summary: Mapping[str, Any]) -> list[Row]:
-    """One row per scorecard and design. Results of earlier releases have no measurements."""
+    """One row per scorecard and design."""
     return [
         _design_key(card, design)
         | {"recommended": design["name"] == card["recommended"]}

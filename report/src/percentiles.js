@@ -7,7 +7,7 @@ import { numberOf, readable, unitOf } from './units.js';
 const mostPoints = 12;
 const names = { p50: 'p50', p90: 'p90', p95: 'p95', p99: 'p99', p999: 'p99.9', p9999: 'p99.99' };
 
-/** A percentile needs five requests above it. Data of earlier releases has no counts. */
+/** A percentile needs five requests above it. All pass if the data has no counts. */
 const isSupported = (name, requests) => !(requests * (1 - Number(`0.${name.slice(1)}`)) < 5);
 
 function rowsOf(points) {

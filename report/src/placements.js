@@ -126,7 +126,7 @@ function barsNote([{ label, placed: p }], several) {
     : '';
   const old =
     p.hot_keys === null
-      ? ' An earlier version of shardsim wrote this result, without hot-key shares and data movement: run it again to add them.'
+      ? ' This result has no hot-key shares and no data movement: run it again to add them.'
       : '';
   return `${mean}${hot}${old || salted}`.trim();
 }

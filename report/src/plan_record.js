@@ -141,13 +141,13 @@ export function rolesTable({ plans: [{ tables }], tables: { roles } }) {
 }
 
 /**
- * The work list by kind. An item of an earlier release gets the SQL of the statement that is its subject.
+ * The work list by kind.
  * @param {Plan} plan
  */
-export function workByKind({ work, calls }) {
+export function workByKind({ work }) {
   const withSql = (/** @type {WorkItem} */ item) => ({
     ...item,
-    statements: (item.statements ?? calls.filter(({ name }) => name === item.subject)).filter(({ sql }) => sql),
+    statements: item.statements.filter(({ sql }) => sql),
   });
   return [...new Set(work.map(({ kind }) => kind))].map((kind) => ({
     title: workTitles[kind] ?? 'Other work',

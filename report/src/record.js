@@ -1,8 +1,8 @@
 // @ts-check
 // The decision record that a section opens with, as data: section.js shows it on the page, and
 // markdown.js writes it. Its words and tables are the terminal's (`decision`, from
-// sim/tools/assessment/decision.h). Lab studies, searches and data of earlier releases have no
-// `decision`; their record is made of the ranking's summary and the points.
+// sim/tools/assessment/decision.h). Without a `decision`, as for lab studies and searches, the
+// record is made of the ranking's summary and the points.
 /** @import { Decision, Fact, Figure, Metric, Section, Table, TerminalTable } from './types.js' */
 import { scorecardStatements } from './scorecard.js';
 import { sizingTables } from './sizing.js';
@@ -57,7 +57,7 @@ function setupOf({ setup = {}, decision }) {
   ].flatMap(({ label, text }) => (text ? [{ label, text }] : []));
 }
 
-/** No table for a result of an earlier release, whose setup has them in one line. @param {Section} section @returns {Table[]} */
+/** No table if the setup has them only as one line. @param {Section} section @returns {Table[]} */
 export function assumptionTables({ setup = {} }) {
   const rows = (setup.assumptions ?? []).map(({ topic, values }) => [topic, values.join(', ')]);
   return rows.length > 0 ? [{ caption: 'Assumed', columns: [{ title: 'topic' }, { title: 'assumed values', long: true }], rows }] : [];

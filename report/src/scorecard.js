@@ -81,7 +81,7 @@ function limitRows(card) {
   ].filter(({ texts }) => texts.some(Boolean));
 }
 
-/** Latency, imbalance, storage, moves and limits of each design; no table for an older result. @param {Scorecard} card @returns {Table[]} */
+/** Latency, imbalance, storage, moves and limits of each design; no table if it has none. @param {Scorecard} card @returns {Table[]} */
 export function measurementTables(card) {
   const rows = (card.designs[0].measurements ?? []).map(({ label }, i) => [label, ...card.designs.map((d) => d.measurements?.[i].text ?? '')]);
   const limits = limitRows(card);

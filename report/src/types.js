@@ -62,11 +62,11 @@
  */
 
 /**
- * See advisor/plan/plan_json.h and plan_tables.h. Results of earlier releases lack the optional members.
+ * See advisor/plan/plan_json.h and plan_tables.h.
  * @typedef {Record<string, number>} Reach the shares of calls by how they are routed
  * @typedef {{ name: string, sql?: string }} Statement
  * @typedef {Statement & { share: number, reach: Reach, cross_shard_join?: boolean }} Call
- * @typedef {{ kind: string, subject: string, problem: string, fix: string, statements?: Statement[] }} WorkItem
+ * @typedef {{ kind: string, subject: string, problem: string, fix: string, statements: Statement[] }} WorkItem
  * @typedef {{ name: string, bytes: number, role: string, family?: number, shard_key?: string,
  *   key_from?: string, lookups?: string[] }} PlannedTable
  * @typedef {{ name: string, reach: Reach, tables: PlannedTable[], calls: Call[], work: WorkItem[] }} Plan

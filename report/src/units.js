@@ -43,7 +43,7 @@ export function unitOf(dimension, most) {
 }
 
 /**
- * A metric's label in the terminal: "get p99". Older data files have only a phrase, "p99 latency of
+ * A metric's label in the terminal: "get p99". Some metrics have only a phrase, "p99 latency of
  * get", or a name: "feed: delivery lag p99".
  */
 export function labelOf({ label, phrase }) {

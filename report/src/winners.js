@@ -97,7 +97,7 @@ function rankedFirst(points, metric) {
   return { best: best.design, text: withFlag(text, best.standing), surely: best.standing.wins };
 }
 
-/** The same for data without a ranking: that of `breakeven`, and files of earlier releases. */
+/** The same for data without a ranking, such as that of `breakeven`. */
 function bestOf(points, metric) {
   const sign = metric.more_is_better ? -1 : 1;
   const known = points

@@ -4,6 +4,7 @@
 #include <array>
 #include <tuple>
 
+#include "sim/config/removed_names.h"
 #include "sim/config/text.h"
 
 namespace shardsim {
@@ -214,6 +215,7 @@ std::optional<std::string_view> nearest_path(std::string_view unknown_path,
 
 std::string did_you_mean_path(std::string_view unknown_path,
                               const std::vector<std::string>& paths) {
+  if (std::string hint = removed_path_hint(unknown_path); !hint.empty()) return hint;
   const auto found = nearest_path(unknown_path, paths);
   if (!found) return {};
   std::string path{*found};

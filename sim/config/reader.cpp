@@ -10,7 +10,7 @@
 #include "sim/config/nearest.h"
 #include "sim/config/outline.h"
 #include "sim/config/quantities.h"
-#include "sim/config/renamed.h"
+#include "sim/config/removed_names.h"
 
 namespace shardsim {
 
@@ -36,8 +36,9 @@ std::string unknown_option_message(std::string_view name, std::span<const Option
       options.size() <= kMaxListedOptions
           ? "; one of " + quoted_option_names(options)
           : fmt::format("; shardsim explain {} has all {} names", pointer, options.size());
-  return fmt::format("there is no \"{}\"{}{}", name, all,
-                     did_you_mean(name, option_names_of(options)));
+  std::string hint = removed_value_hint(pointer, name);
+  if (hint.empty()) hint = all + did_you_mean(name, option_names_of(options));
+  return fmt::format("there is no \"{}\"{}", name, hint);
 }
 
 std::string not_a_list_message(const JsonValue& json_value) {
@@ -561,7 +562,9 @@ class JsonSettingsReader final : public Fields {
   }
   std::string unknown_key_hint(const std::string& name,
                                const std::vector<InactiveSetting>& inactive) const {
-    std::string text = did_you_mean(name, described_);
+    std::string text = removed_path_hint(json_pointer_of_field(name));
+    if (!text.empty()) return text;
+    text = did_you_mean(name, described_);
     // Only the hints know the shorthands: "customer" means "customers" rather than "by_customer".
     // They also know the settings of other studies, which would be wrong here.
     if (!text.empty() && context_.hints != nullptr && !sets("study") &&
@@ -641,11 +644,7 @@ class JsonSettingsReader final : public Fields {
                                quoted_option_names(options)));
       return false;
     }
-    auto found = std::ranges::find(options, json_value.text, &Option::name);
-    for (const RenamedValue& word : kRenamedValues) {
-      if (word.before == json_value.text && is_within(pointer_, word.setting))
-        found = std::ranges::find(options, word.now, &Option::name);
-    }
+    const auto found = std::ranges::find(options, json_value.text, &Option::name);
     if (found == options.end()) {
       report_error(name, json_value,
                    unknown_option_message(json_value.text, options, json_pointer_of_field(name)));

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/engine/error.h"
 
@@ -66,37 +68,7 @@ void find_settings_with_old_names(const JsonValue& value, const std::string& val
   }
 }
 
-const std::vector<Renamed>& respelled_settings() {
-  static const std::vector<Renamed> names{
-      {"/cluster/autoscaling/target_utilisation", "/cluster/autoscaling/target_utilization"},
-      {"/video/catalogue", "/video/catalog"}};
-  return names;
-}
-
-void respell_for_storage(JsonValue& object, const std::string& object_pointer) {
-  for (auto& [name, value] : object.members) {
-    const std::string pointer = fmt::format("{}/{}", object_pointer, name);
-    respell_for_storage(value, pointer);
-    for (const RenamedValue& word : kRenamedValues) {
-      if (word.setting == object_pointer && word.now == value.text) value.text = word.before;
-    }
-    for (const Renamed& setting : respelled_settings()) {
-      if (setting.now == pointer) name = setting.before.substr(object_pointer.size() + 1);
-    }
-  }
-}
-
 }  // namespace
-
-std::string stored_setting_name(std::string pointer) {
-  for (const Renamed& name : respelled_settings())
-    pointer = translate_renamed_setting_path(pointer, {name.now, name.before}).value_or(pointer);
-  return pointer;
-}
-
-void apply_stored_spellings(JsonValue& resolved_config) {
-  respell_for_storage(resolved_config, "");
-}
 
 std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> renames) {
   for (const Renamed& name : renames) {
@@ -106,10 +78,10 @@ std::string replace_deprecated_name(std::string pointer, std::span<const Renamed
   return pointer;
 }
 
-std::vector<Renamed>& renamed_settings() {
+std::span<const Renamed> renamed_settings() {
   // These are aliases in the field's usual terms; none is deprecated. `consistency` and
   // `data_size` are shorthands, which sim/tools/config/shorthands.h expands.
-  static std::vector<Renamed> names{
+  static const std::vector<Renamed> names{
       {"/cluster/node/cores", "/cluster/node/servers"},
       {"/cluster/classes/<index>/cores", "/cluster/classes/<index>/servers"},
       {"/events/<index>/cores", "/events/<index>/servers"},
@@ -118,8 +90,6 @@ std::vector<Renamed>& renamed_settings() {
       {"/store/consistency", "/store/replication/consistency"},
       {"/data_size", "/workload/data_size"},
       {"/store/data_size", "/workload/data_size"},
-      respelled_settings()[0],
-      respelled_settings()[1],
   };
   return names;
 }

@@ -6,7 +6,6 @@
 #include "sim/config/json_text.h"
 #include "sim/config/outline.h"
 #include "sim/config/quantities.h"
-#include "sim/config/renamed.h"
 
 namespace shardsim {
 
@@ -123,19 +122,6 @@ Json distribution_schema(const OutlineNode& setting) {
   one["minProperties"] = 1;
   one["maxProperties"] = 1;
   return any_of_schema(Json::array({value, std::move(one)}));
-}
-
-/// Adds the released spellings of the options.
-std::vector<std::pair<std::string, std::string>> with_renamed_values(
-    std::vector<std::pair<std::string, std::string>> options) {
-  const auto has = [&](std::string_view name) {
-    return std::ranges::any_of(options, [&](const auto& option) { return option.first == name; });
-  };
-  for (const RenamedValue& word : kRenamedValues) {
-    if (has(word.now) && !has(word.before))
-      options.emplace_back(word.before, "alias of " + std::string{word.now});
-  }
-  return options;
 }
 
 /// The schema of an enum, with a description for each value.
@@ -256,7 +242,7 @@ Json schema_of_value_type(const OutlineNode& setting) {
     case Kind::distribution:
       return distribution_schema(setting);
     case Kind::choice:
-      return enum_schema(with_renamed_values(setting.options));
+      return enum_schema(setting.options);
     case Kind::numbers:
       return Json{{"type", "array"}, {"items", number_field_schema(setting, "integer")}};
     case Kind::names:

@@ -38,7 +38,7 @@ void add_implied_headline_metrics(Numbers& numbers) {
   };
   copy("/metrics/hotspot/node/mean", kMeanUtilization);
   copy(kImbalanceOfAllNodes, kImbalance);
-  // Results of earlier releases have no demand.
+  // A summary lists the demand only where it differs from the utilization.
   copy(kImbalance, kDemandImbalance);
   if (const auto cpu = numbers.find(kMaxUtilization);
       cpu != numbers.end() && cpu->second > kSaturated)

@@ -12,7 +12,6 @@
 #include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 #include "sim/metrics/metric_sink.h"
-#include "sim/metrics/renamed_metrics.h"
 
 namespace shardsim {
 
@@ -106,8 +105,7 @@ std::string expand_metric_shorthand(std::string pointer) {
 }  // namespace
 
 std::string metric_pointer(std::string_view metric_name) {
-  if (metric_name.starts_with('/'))
-    return current_metric_name(expand_metric_shorthand(std::string{metric_name}));
+  if (metric_name.starts_with('/')) return expand_metric_shorthand(std::string{metric_name});
   std::string pointer = "/metrics";
   bool first = true;
   for (const std::string& step : split_at_each(metric_name, '.')) {
@@ -125,7 +123,7 @@ std::string metric_pointer(std::string_view metric_name) {
     const bool is_operation = pointer == "/metrics/ops";
     pointer += (percentile ? "" : "/") + (is_operation ? escape_pointer_segment(step) : step);
   }
-  return current_metric_name(expand_metric_shorthand(std::move(pointer)));
+  return expand_metric_shorthand(std::move(pointer));
 }
 
 std::vector<std::string> split_json_pointer(std::string_view pointer) {
@@ -169,12 +167,9 @@ Numbers numeric_metrics_by_pointer(const Json& all, std::span<const std::string>
   Numbers numbers;
   collect_numeric_metrics(all, "/metrics", numbers);
   for (const std::string& pointer : extra_pointers) {
-    if (pointer == kFailedShare && numbers.contains("/metrics/requests/offered")) {
-      // Older results lack never_fraction; fall back to failed / offered.
+    if (pointer == kFailedShare) {
       const auto never = numbers.find("/metrics/requests/latency_us/never_fraction");
-      numbers[pointer] = never != numbers.end() ? never->second
-                                                : numbers.at("/metrics/requests/failed/total") /
-                                                      numbers.at("/metrics/requests/offered");
+      if (never != numbers.end()) numbers[pointer] = never->second;
     }
     if (numbers.contains(pointer) || !pointer.starts_with("/metrics/")) continue;
     const Json* at = &all;

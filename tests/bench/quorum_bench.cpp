@@ -54,7 +54,7 @@ ConfigFile thousand_nodes() {
 // Orders are looked up by id, partitioned by customer, and indexed by time.
 constexpr const char* kOrders = R"({
   "system": "orders", "duration": "1500ms", "cluster": { "nodes": 1000 },
-  "orders": { "order_ids": "with_shard", "by_time": "later", "time_shards": 64 },
+  "orders": { "order_ids": "with_shard", "by_time": "async", "time_shards": 64 },
   "workload": { "arrivals": { "rate": "1M/s" },
                 "keys": { "count": "100M", "distribution": { "zipf": 0.8 } },
                 "mix": { "place": 0.05, "get": 0.9, "update": 0.05 } }

@@ -417,10 +417,10 @@ TEST(BadCommands, InvalidCommandLinePrintsTheExactErrorAndWritesNoFile) {
   // clang-format off
   const BadCommand table[] = {
     {"no command", {}, 2,
-     R"x(shardsim: error: name a command; one of run, capacity, partition, sweep, breakeven, compare, report, why, advise, fit, check, list, explain, schema, completion, man (see shardsim --help)
+     R"x(shardsim: error: name a command; one of run, capacity, partition, sweep, breakeven, compare, report, migrate, why, advise, fit, check, list, explain, schema, completion, man (see shardsim --help)
 )x"},
     {"unknown command", {"rum"}, 2,
-     R"x(shardsim: error: there is no command "rum"; one of run, capacity, partition, sweep, breakeven, compare, report, why, advise, fit, check, list, explain, schema, completion, man; did you mean "run"? (see shardsim --help)
+     R"x(shardsim: error: there is no command "rum"; one of run, capacity, partition, sweep, breakeven, compare, report, migrate, why, advise, fit, check, list, explain, schema, completion, man; did you mean "run"? (see shardsim --help)
 )x"},
     {"unknown option", {"run", "good.json", "--sed", "1"}, 2,
      R"x(shardsim: error: there is no option --sed; did you mean "--set"? (see shardsim --help)
@@ -429,7 +429,7 @@ TEST(BadCommands, InvalidCommandLinePrintsTheExactErrorAndWritesNoFile) {
      R"x(shardsim: error: run: give a system, a built-in scenario, a config file or a result file (see shardsim --help)
 )x"},
     {"a config without a command", {"good.json"}, 2,
-     R"x(shardsim: error: there is no command "good.json"; one of run, capacity, partition, sweep, breakeven, compare, report, why, advise, fit, check, list, explain, schema, completion, man; did you mean "shardsim run good.json"? (see shardsim --help)
+     R"x(shardsim: error: there is no command "good.json"; one of run, capacity, partition, sweep, breakeven, compare, report, migrate, why, advise, fit, check, list, explain, schema, completion, man; did you mean "shardsim run good.json"? (see shardsim --help)
 )x"},
     {"set of a last name", {"run", "good.json", "--set", "regions=3"}, 2,
      R"x(shardsim: error: --set: /regions: there is no such setting; did you mean "/cluster/topology/regions"?

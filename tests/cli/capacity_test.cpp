@@ -352,20 +352,20 @@ TEST(Capacity, ReportsAnSloThatIsNeverOrAlwaysMet) {
   const InFreshFolder folder{"no_capacity"};
   std::ofstream{"c.json"} << one_server("3s", 1, "");
   const Spoken nothing =
-      say({"capacity", "c.json", "-q", "--seeds", "2", "--objective", "ops.get.p99 < 1us"});
+      say({"capacity", "c.json", "-q", "--seeds", "2", "--slo", "ops.get.p99 < 1us"});
   EXPECT_EQ(nothing.status, 3);
   EXPECT_TRUE(nothing.out.starts_with("No result: the SLO is missed even at ")) << nothing.out;
   EXPECT_TRUE(nothing.out.ends_with("/s: the p99 latency of get reaches 1.00us\n")) << nothing.out;
   const Spoken everything =
-      say({"capacity", "c.json", "-q", "--seeds", "2", "--objective", "ops.get.offered > 1"});
+      say({"capacity", "c.json", "-q", "--seeds", "2", "--slo", "ops.get.offered > 1"});
   EXPECT_EQ(everything.out, "No result: every rate tried meets the SLO\n");
   // One second of overload does not show in the latency, but an hour would.
-  const Spoken full = say({"capacity", "c.json", "--json", "--objective", "ops.get.p99 < 9s"});
+  const Spoken full = say({"capacity", "c.json", "--json", "--slo", "ops.get.p99 < 9s"});
   const auto found = nlohmann::json::parse(full.out)["strategies"][0];
   EXPECT_LT(found["rate_per_s"]["value"], 1100);
   EXPECT_TRUE(found["breaks_first"].get<std::string>().starts_with("the most loaded node is sat"));
-  EXPECT_EQ(say({"capacity", "c.json", "--objective", "ops.gett.p99 < 9s"}).err,
-            "shardsim: error: --objective: no request is a \"gett\"; one of get; did you mean "
+  EXPECT_EQ(say({"capacity", "c.json", "--slo", "ops.gett.p99 < 9s"}).err,
+            "shardsim: error: --slo: no request is a \"gett\"; one of get; did you mean "
             "\"get\"?\n");
 }
 
@@ -436,11 +436,11 @@ TEST(Capacity, RejectsConfigsWithoutARateAndInvalidOptions) {
             "shardsim: error: --rate: \"many\" is not a rate such as 1000, \"200k/s\" or "
             "\"10/min\"\n");
   EXPECT_EQ(error({"loop.json", "--rate", "0/s"}), "shardsim: error: --rate: must be above 0\n");
-  EXPECT_EQ(error({"loop.json", "--objective", "ops.get.p99"}),
-            "shardsim: error: --objective: ops.get.p99: must be a metric, <, > or =, and a bound, "
+  EXPECT_EQ(error({"loop.json", "--slo", "ops.get.p99"}),
+            "shardsim: error: --slo: ops.get.p99: must be a metric, <, > or =, and a bound, "
             "such as \"ops.get.p99 < 20ms\"\n");
-  EXPECT_EQ(error({"loop.json", "--objective", "failed < many"}),
-            "shardsim: error: --objective: failed < many: \"many\" is not a share such as 0.1%\n");
+  EXPECT_EQ(error({"loop.json", "--slo", "failed < many"}),
+            "shardsim: error: --slo: failed < many: \"many\" is not a share such as 0.1%\n");
 }
 
 }  // namespace

@@ -140,8 +140,8 @@ TEST_F(Report, QuestionWithANumberIsDroppedWhenTheCommandLineChangesTheSimulatio
 }
 
 TEST_F(Report, CapacityCurveMeetsTheSloBelowMaxThroughputAndMissesItAbove) {
-  const Spoken s = say({"capacity", "c.json", "-q", "--seeds", "3", "--objective",
-                        "ops.get.p99 < 20ms", "--out", "load.json"});
+  const Spoken s = say({"capacity", "c.json", "-q", "--seeds", "3", "--slo", "ops.get.p99 < 20ms",
+                        "--out", "load.json"});
   ASSERT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(error({"load.json"}, 0), "");
   const auto load = shown()["sections"][0]["load"];

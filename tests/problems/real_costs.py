@@ -41,7 +41,7 @@ class RealCosts(CommandTest):
         rows = [f"v{i},c{i % 7},t{i % 3}|u{i % 5},{6000 // (i + 1)}" for i in range(60)]
         (self.folder / "v.csv").write_text("\n".join(["video_id,channel_title,tags,view_count", *rows, ""]))
         self.assertIn("shardsim run v.problem.json", self.words("fit", "v.csv", "--out=v.json"))
-        self.assertEqual(self.result("v.problem.json", "by video", **SHORT)["config"]["video"]["catalogue"]["views"],
+        self.assertEqual(self.result("v.problem.json", "by video", **SHORT)["config"]["video"]["catalog"]["views"],
                          "view_count")
 
     def test_dash_in_a_w3c_log_is_no_key(self):
@@ -54,7 +54,7 @@ class RealCosts(CommandTest):
         self.assertTrue(all(design["name"].startswith("global") for design in card["designs"]))
         self.assertIn('Left out: "by video"', " ".join(card["notes"]))
         result = json.loads((self.folder / "r" / card["designs"][0]["cells"][0]["file"]).read_text())
-        self.assertEqual(result["config"]["video"]["by_tag"], "later")
+        self.assertEqual(result["config"]["video"]["by_tag"], "async")
 
     def test_redis_serves_ranges_only_within_a_key(self):
         for challenge, first in (("normal", "ring"), ("range scans", "composite key")):

@@ -71,13 +71,6 @@ def test_sweep_of_a_release_without_points_csv_has_a_row_per_design(release: str
         assert list(result.points[metric + ".mean"]) == list(result.runs[metric])
 
 
-def test_points_from_the_summary_equal_those_of_points_csv(config: dict[str, object]) -> None:
-    result = shardsim.sweep(config, {"cluster.nodes": [3, 4]}, replications=3)
-    (result.path / "points.csv").unlink()
-    columns = ["cluster.nodes", "runs", P99 + ".mean", P99 + ".low", P99 + ".high", "ops.get.completed.mean"]
-    numpy.testing.assert_allclose(shardsim.load(result.path).points[columns], result.points[columns], rtol=1e-5)
-
-
 def test_unbounded_latency_is_infinite_and_unknown_values_are_nan(config):
     result = shardsim.sweep(config, {"seed": [1]}, set={"clients.timeout": "1ms"})
     assert result.points[P99 + ".mean"][0] == result.runs["requests.latency_us.max"][0] == math.inf

@@ -71,7 +71,7 @@ const Case kCases[] = {
         "store": {"rebalance": {"throttle": "1MiB"}},
         "cluster": {"nodes": 10, "node": {"servers": 1,
                                           "service": {"get": {"exponential": "500us"}}},
-                    "autoscaling": {"target_utilisation": 0.45, "min_nodes": 7, "max_nodes": 40,
+                    "autoscaling": {"target_utilization": 0.45, "min_nodes": 7, "max_nodes": 40,
                                     "window": "30s", "boot": "30s", "cool_down": "1min"}})"},
     {"Feed", R"("system": "feed", "cluster": {"nodes": 8,
           "node": {"service": {"coordinate": "8us", "put": "1us"}}},

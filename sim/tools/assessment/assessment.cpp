@@ -87,7 +87,7 @@ Assessment assess_stored(const nlohmann::ordered_json& stored, std::vector<RunRe
 }
 
 nlohmann::ordered_json stored_warnings_json(const nlohmann::ordered_json& stored) {
-  // Results before model 17 have only `doubts`, which lack the settings without effect.
+  // The assessment is optional. It adds the settings without effect to `doubts`.
   return stored.contains("assessment") ? stored["assessment"].at("warnings")
                                        : stored.value("doubts", nlohmann::ordered_json::array());
 }

@@ -8,7 +8,6 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
-#include "sim/config/renamed.h"
 #include "sim/tools/assessment/comparison_tables.h"
 #include "sim/tools/assessment/finding.h"
 #include "sim/tools/assessment/reason.h"
@@ -138,10 +137,8 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
 nlohmann::ordered_json decision_json(const Decision& decision) {
   nlohmann::ordered_json factors = nlohmann::ordered_json::array();
   for (const DesignFactor& f : decision.factors)
-    factors.push_back({{"setting", stored_setting_name(f.setting)},
-                       {"title", f.title},
-                       {"values", f.values},
-                       {"phrases", f.phrases}});
+    factors.push_back(
+        {{"setting", f.setting}, {"title", f.title}, {"values", f.values}, {"phrases", f.phrases}});
   return {{"names", decision.names},
           {"factors", std::move(factors)},
           {"metrics", decision.metrics},

@@ -13,6 +13,7 @@
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/load_probe.h"
+#include "sim/tools/stored/migrate.h"
 
 namespace shardsim {
 
@@ -128,7 +129,7 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
 
 Json capacity_json(const ConfigFile& config, const Capacities& found,
                    const CapacityOptions& options, const std::vector<std::string>& summary) {
-  Json all{{"name", config.name}, {"objective", found.objective}};
+  Json all{{"format", kStoredFormat}, {"name", config.name}, {"objective", found.objective}};
   const SizingOutput sizing{config, found, options};
   for (const SustainedLoad& c : found.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));

@@ -52,6 +52,8 @@ struct Command {
   /// Which of --planner and --placement the command takes. Session::registries has the plug-ins.
   enum class Plugins : std::uint8_t { none, placements, all };
   Plugins plugins{};
+  /// The output is the content of files, so it is sanitized only for a terminal.
+  bool prints_files{};
 };
 
 /// Implements Command::add_options for a struct of arguments. `Arguments::add_options` binds its

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "sim/config/nearest.h"
+#include "sim/config/removed_names.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_set.h"
 #include "sim/records/whole_file.h"
@@ -98,7 +99,9 @@ std::string describe_parse_error(const CLI::App& app, const std::vector<std::str
   for (const std::string& a : arguments) {
     const std::string option = a.substr(0, a.find('='));
     if (!a.starts_with("--") || std::ranges::find(options, option) != options.end()) continue;
-    return fmt::format("there is no option {}{}", option, did_you_mean(option, options));
+    const std::string successor = removed_option_hint(option);
+    return fmt::format("there is no option {}{}", option,
+                       successor.empty() ? did_you_mean(option, options) : successor);
   }
   return error.what();
 }
@@ -159,7 +162,7 @@ int fail_with_message(const Terminal& terminal, const std::string& message, int 
 }
 
 int parse_and_run(std::vector<std::string> arguments, const Registries& registries,
-                  Terminal terminal) {
+                  Terminal terminal, std::ostream& raw_out) {
   CLI::App app{"Simulates sharded clusters: partitioning, hot keys, rebalancing and failures.",
                "shardsim"};
   app.require_subcommand(1);
@@ -175,6 +178,12 @@ int parse_and_run(std::vector<std::string> arguments, const Registries& registri
     }
     CLI::App* added = app.add_subcommand(command->name, command->summary)->group(group);
     runs[command->name] = command->add_options(*added);
+    if (command->prints_files && !terminal.out_is_terminal) {
+      runs[command->name] = [run = runs[command->name], &raw_out](const Session& session) {
+        return run(
+            {session.registries, session.terminal.with_streams(raw_out, session.terminal.err)});
+      };
+    }
     if (command->plugins != Command::Plugins::none) {
       add_plugin_options(*added, plugins, command->plugins == Command::Plugins::all);
     }
@@ -216,7 +225,7 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
   register_metric_declarations([registries] { return metric_names(registries); });
   register_setting_traits(registries);
   try {
-    return parse_and_run(std::move(arguments), registries, terminal);
+    return parse_and_run(std::move(arguments), registries, terminal, given.out);
   } catch (const UsageError& e) {
     terminal.out.flush();
     for (const Problem& p : e.problems()) print_problem(terminal, Problem::Kind::error, p);

@@ -144,7 +144,7 @@ void add_jobs_option(CLI::App& command, std::uint32_t& jobs, const char* help) {
 void add_objective_option(CLI::App& command, std::vector<std::string>& objective,
                           const char* default_slo) {
   add_value_option(
-      command, "--slo,--objective", objective, "TEXT",
+      command, "--slo", objective, "TEXT",
       fmt::format("The SLO, such as 'ops.get.p99 < 20ms'; repeatable [the config's, or else {}]",
                   default_slo));
 }

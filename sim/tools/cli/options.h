@@ -66,7 +66,7 @@ std::string option_for_override(const std::string& assignment);
 /// Adds --jobs, the number of threads.
 void add_jobs_option(CLI::App& command, std::uint32_t& jobs, const char* help);
 
-/// Adds --slo (--objective). `default_slo` describes the SLO if neither it nor the config sets one.
+/// Adds --slo. `default_slo` describes the SLO if neither it nor the config sets one.
 void add_objective_option(CLI::App& command, std::vector<std::string>& objective,
                           const char* default_slo);
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <ostream>
 #include <set>
@@ -19,6 +18,7 @@
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/program_files.h"
 #include "sim/tools/config/size_units.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/runs/kept_results.h"
@@ -31,6 +31,7 @@
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/settings/top_settings.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/command_cost.h"
 #include "sim/tools/sweep/rerun_comparison.h"
@@ -340,8 +341,9 @@ class ConfigRun {
   /// The member `sharding.today` that an earlier run left in the folder; null if there is none.
   nlohmann::ordered_json stored_scaling_options(const std::filesystem::path& folder) const {
     if (!has_several_tables(config_.points.front().config)) return nullptr;
+    const std::filesystem::path file = folder / "summary.json";
     const auto summary =
-        nlohmann::ordered_json::parse(std::ifstream{folder / "summary.json"}, nullptr, false);
+        nlohmann::ordered_json::parse(migrate(file_text_or_empty(file), file), nullptr, false);
     const auto member = "/sharding/today"_json_pointer;
     return summary.is_object() && summary.contains(member) ? summary[member] : nullptr;
   }

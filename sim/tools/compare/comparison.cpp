@@ -14,8 +14,6 @@
 #include "sim/config/metric_bound.h"
 #include "sim/config/nearest.h"
 #include "sim/engine/error.h"
-#include "sim/metrics/renamed_metrics.h"
-#include "sim/scenario/version.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/scorecard/decision/scorecard.h"
@@ -28,28 +26,20 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// A workload default that differs between releases; values are JSON text.
-struct ChangedDefault {
-  std::string_view system;
-  std::string_view setting;
-  std::string_view before;
-  std::string_view now;
-  int model;  ///< the first released model version with the new value
-};
-constexpr std::array kChangedDefaults{
-    ChangedDefault{"feed", "/workload/keys/distribution/zipf/exponent", "0.99", "0.24", 6}};
-
 /// Whether an entry of config_differences() is only a default that changed between the releases
 /// that wrote the two results.
 bool is_due_to_changed_default(const std::string& config_difference, const Json& first_result,
                                const Json& second_result) {
-  const int from = first_result.value("model", kUnnamedModelVersion);
-  const int to = second_result.value("model", kUnnamedModelVersion);
-  return std::ranges::any_of(kChangedDefaults, [&](const ChangedDefault& d) {
-    const auto value = [&](int model) { return model < d.model ? d.before : d.now; };
-    return first_result.at("config").value("system", "") == d.system &&
-           config_difference == fmt::format("{}: {}, then {}", d.setting, value(from), value(to));
-  });
+  const auto has_new_default = [&](const Json& older, const Json& newer) {
+    const Json defaults = older.value("changed_defaults", Json::object());
+    for (const auto& now : defaults.items()) {
+      if (config_difference.starts_with(now.key() + ":"))
+        return newer.at("config").value(Json::json_pointer{now.key()}, Json{}) == now.value();
+    }
+    return false;
+  };
+  return has_new_default(first_result, second_result) ||
+         has_new_default(second_result, first_result);
 }
 
 bool is_default_of_setting(const std::string& setting, const Json& value,
@@ -95,12 +85,8 @@ std::vector<std::string> changed_settings(const StoredResults& a, const StoredRe
       config_differences(first.at("config"), second.at("config"), registries);
   const auto version = [](const Json& result) {
     return fmt::format("{}, model {}", result.at("shardsim").get<std::string>(),
-                       result.value("model", kUnnamedModelVersion));
+                       result.value("model", 0));
   };
-  if (version(first) != version(second)) {
-    settings.insert(settings.begin(),
-                    fmt::format("shardsim version: {}, then {}", version(first), version(second)));
-  }
   for (std::string& s : settings) {
     if (is_due_to_changed_default(s, first, second)) {
       s += kChangedDefaultMark;
@@ -114,6 +100,10 @@ std::vector<std::string> changed_settings(const StoredResults& a, const StoredRe
                           ? ", as when --quick has shortened a cell"
                           : ""));
     }
+  }
+  if (version(first) != version(second)) {
+    settings.insert(settings.begin(),
+                    fmt::format("shardsim version: {}, then {}", version(first), version(second)));
   }
   return settings;
 }
@@ -147,8 +137,6 @@ bool may_be_due_to_seed(const std::string& metric, const Series& x, const Series
 
 /// `all` are the metrics in the run's result file.
 MetricValues all_metrics_of(const RunRecord& run, MetricValues all) {
-  // Results of earlier versions have the error rate only under this name.
-  if (const auto failed = all.find(kFailedShare)) all.set(kErrorRate, *failed);
   // The metrics have only the run's own estimate, which further runs may have replaced or refuted.
   all.erase(kMaxThroughput);
   if (const auto rate = run.metrics.find(kMaxThroughput)) all.set(kMaxThroughput, *rate);
@@ -207,7 +195,7 @@ class BaselineComparer {
       : limits_(limits) {
     for (const std::string& path : paths) results_.push_back(load_results(path));
     for (const ChangeLimit& limit : limits) limited_.push_back(limit.metric);
-    // Older summaries have only the imbalance of all nodes.
+    // A summary may have only the imbalance of all nodes.
     if (regression_thresholds_need_all_metrics() || has_idle_nodes()) load_all_metrics();
     keep_common_seeds();
     for (const StoredResults& result : results_) points_.push_back(group_by_point(result.runs));
@@ -293,15 +281,11 @@ class BaselineComparer {
   }
 
   /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
-  /// so the error rate replaces it, or the number of failures in results of earlier versions.
+  /// so the error rate replaces it.
   Change error_change_if_latency_infinite(std::size_t result_index, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
     const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
-    const std::string operation = latency.substr(0, latency.rfind('/'));
-    for (const std::string& errors : {latency + "/never_fraction", operation + "/failed/total"}) {
-      if (const auto change = metric_change(result_index, c.point, errors)) return *change;
-    }
-    return c;
+    return metric_change(result_index, c.point, latency + "/never_fraction").value_or(c);
   }
 
   /// Appends a LimitCheck for each point that exceeds the limit or is inconclusive.
@@ -385,8 +369,7 @@ class BaselineComparer {
     for (StoredResults& result : results_) {
       for (RunRecord& run : result.runs) {
         Numbers numbers = numeric_metrics_by_pointer(result_json(run.file).at("metrics"), limited_);
-        run.metrics =
-            all_metrics_of(run, MetricValues{with_current_metric_names(std::move(numbers))});
+        run.metrics = all_metrics_of(run, MetricValues{std::move(numbers)});
       }
     }
   }

@@ -12,7 +12,7 @@ namespace shardsim {
 
 std::vector<Expectation> slo_from_option_or_config(const std::vector<std::string>& given,
                                                    const ConfigFile& config) {
-  const std::string where = given.empty() ? config.file : "--objective";
+  const std::string where = given.empty() ? config.file : "--slo";
   std::vector<Expectation> objective =
       read_objective(given.empty() ? config.objective : given, where, *config.registries);
   const Scenario& scenario = *config.first;

@@ -7,7 +7,7 @@
 
 namespace shardsim {
 
-/// The SLO from --objective, or else from the config; empty if neither has one. Throws UsageError
+/// The SLO from --slo, or else from the config; empty if neither has one. Throws UsageError
 /// if a text is invalid or names an operation that the workload lacks.
 std::vector<Expectation> slo_from_option_or_config(const std::vector<std::string>& given,
                                                    const ConfigFile& config);

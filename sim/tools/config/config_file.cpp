@@ -257,7 +257,6 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
       config.folder = (own_folder / relative->text).lexically_normal().string();
     if (JsonValue* member = root.find("given")) given = std::move(*member);
     root = JsonValue{std::move(*root.find("config"))};
-    pin_product_settings_of_old_result(root);
     if (root.find("cluster") != nullptr && root.find("product") == nullptr)
       set_value(root, "/product", JsonValue::of_string("generic"));  // also with a shard list
   }

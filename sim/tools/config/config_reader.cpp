@@ -661,15 +661,4 @@ void read_config(ConfigFile& config, const JsonValue& root, const ConfigOverride
   for (const Expectation& e : authored) config.expected_metrics.push_back(e.metric);
 }
 
-void pin_product_settings_of_old_result(JsonValue& config) {
-  if (value_at(config, "/cluster/node/database") == nullptr ||
-      value_at(config, "/cluster/node/contention") != nullptr) {
-    return;
-  }
-  set_value(config, "/cluster/node/contention", JsonValue::of_string("none"));
-  if (value_at(config, "/store/replication/commit") == nullptr) return;
-  set_value(config, "/store/replication/failover", JsonValue::of_string("election_timeout"));
-  set_value(config, "/store/replication/min_sync_backups", parse_json("0", "config"));
-}
-
 }  // namespace shardsim

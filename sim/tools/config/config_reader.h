@@ -13,9 +13,4 @@ void read_config(ConfigFile& config, const JsonValue& root, const ConfigOverride
 /// The config without the `expect` and `answer` that ConfigOverrides::built_in drops.
 JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides& overrides);
 
-/// A stored config names its database even if the user relied on the default. Results of model 7
-/// and earlier lack the settings for product behavior, which must not then default to the
-/// product's.
-void pin_product_settings_of_old_result(JsonValue& config);
-
 }  // namespace shardsim

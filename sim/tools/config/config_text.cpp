@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <string_view>
+#include <utility>
 
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
@@ -12,6 +13,7 @@
 #include "sim/records/text_reader.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/result_members.h"
 
 namespace shardsim {
@@ -70,7 +72,7 @@ std::string read_config_text(const std::string& path) {
     throw UsageError(
         fmt::format("{}: more than {} MiB, too large for a config", path, kMaxBytes >> 20));
   }
-  return text;
+  return migrate(std::move(text), path);
 }
 
 }  // namespace shardsim

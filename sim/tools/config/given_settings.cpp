@@ -110,12 +110,10 @@ std::string given_settings_json(const JsonValue& point, const SweepValues& swept
 std::optional<JsonValue> config_of_given_settings(const JsonValue& given, const JsonValue& stored,
                                                   const ConfigFile& result) {
   const JsonValue* settings = given.find("settings");
-  const JsonValue* overridden = given.find("overrides");
-  if (settings == nullptr || !settings->is_object() || overridden == nullptr) return {};
-  JsonValue config = *settings;
   const JsonValue* origins = given.find("origins");
-  set_value(config, kOriginsSetting,
-            origins != nullptr ? *origins : origins_of_overrides(*overridden));
+  if (settings == nullptr || !settings->is_object() || origins == nullptr) return {};
+  JsonValue config = *settings;
+  set_value(config, kOriginsSetting, *origins);
   try {
     apply_setting_renames(config, result.file);
     // `run` decides again whether to sample the changed config.

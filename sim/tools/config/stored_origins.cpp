@@ -75,12 +75,6 @@ JsonValue origins_to_store(const JsonValue& config) {
   return origins_object(std::move(assumed), std::move(groups));
 }
 
-JsonValue origins_of_overrides(const JsonValue& pointers) {
-  std::vector<JsonValue> groups;
-  append_precedence_group(pointers.elements, groups);
-  return origins_object({}, std::move(groups));
-}
-
 void restore_stored_origins(JsonValue& config, const ConfigErrors& errors) {
   const std::optional<JsonValue> origins = take_setting_from_config(config, kOriginsSetting);
   if (!origins) return;

@@ -21,8 +21,6 @@ void mark_setting_as_stated(JsonValue& config, std::string_view setting);
 
 /// The value of `origins` for the config of one run.
 JsonValue origins_to_store(const JsonValue& config);
-/// The value of `origins` for an older result, which stores only the pointers of its overrides.
-JsonValue origins_of_overrides(const JsonValue& pointers);
 
 /// Restores the precedence that `origins` records, and removes that key. Options still rank higher.
 void restore_stored_origins(JsonValue& config, const ConfigErrors& errors);

@@ -39,7 +39,7 @@ struct RecordedWait {
 };
 
 /// The list `failed`, `slowest_1_percent` or `delayed` of a result's `waits`, the largest share
-/// first. Empty if a result of an earlier release lacks it.
+/// first. Empty if the result lacks it.
 std::vector<RecordedWait> recorded_waits(const MetricValues& run, const Scenario& scenario,
                                          RecordedWait::Of of);
 

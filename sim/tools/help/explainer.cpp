@@ -11,9 +11,11 @@
 #include <set>
 #include <sstream>
 
+#include "sim/config/removed_names.h"
+#include "sim/config/renamed.h"
 #include "sim/config/text.h"
+#include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/metrics/renamed_metrics.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/help/explain_challenges.h"
 #include "sim/tools/help/glossary.h"
@@ -51,16 +53,16 @@ std::string pointer_keeping_aliases(std::string name) {
   return name.starts_with('/') ? name : "/" + name;
 }
 
-/// The setting or metric of which `name` is an alias, or empty.
-std::string resolve_setting_or_metric_alias(const std::string& name) {
+/// The setting of which `name` is an alias, or empty.
+std::string resolve_setting_alias(const std::string& name) {
   const std::string pointer = pointer_keeping_aliases(name);
-  const std::string now = current_metric_name(replace_deprecated_name(pointer, renamed_settings()));
+  const std::string now = replace_deprecated_name(pointer, renamed_settings());
   return now == pointer ? "" : dotted_name(now);
 }
 
 /// The target of the first alias that ends in `name`, or empty.
-std::string resolve_end_of_alias(const std::string& name, std::span<const Renamed> aliases) {
-  for (const Renamed& r : aliases) {
+std::string resolve_end_of_alias(const std::string& name) {
+  for (const Renamed& r : renamed_settings()) {
     if (r.before.ends_with(pointer_keeping_aliases(name))) return dotted_name(r.now);
   }
   return {};
@@ -203,12 +205,15 @@ Explainer::Explainer(const Registries& registries)
 
 std::vector<Explanation> Explainer::explain(const std::string& query) const {
   const std::string name = lower_case(query);
+  for (const std::string& pointer : {pointer_keeping_aliases(name), metric_pointer(name)}) {
+    if (const std::string hint = removed_path_hint(pointer); !hint.empty())
+      throw UsageError(fmt::format("explain: there is no \"{}\"{}", query, hint));
+  }
   Explanations found = explanations_by_name(query);
   if (found.empty() && name != query) found = explanations_by_name(name);
-  std::string target = resolve_setting_or_metric_alias(name);
+  std::string target = resolve_setting_alias(name);
   if (target.empty() || found.empty()) {
-    if (target.empty()) target = resolve_end_of_alias(name, renamed_settings());
-    if (target.empty() && found.empty()) target = resolve_end_of_alias(name, renamed_metrics());
+    if (target.empty()) target = resolve_end_of_alias(name);
     const Explanations aliased = target.empty() ? Explanations{} : explanations_by_name(target);
     found.insert(found.begin(), aliased.begin(), aliased.end());
   }

@@ -15,6 +15,7 @@
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/stored/migrate.h"
 
 namespace shardsim {
 
@@ -33,7 +34,7 @@ nlohmann::ordered_json reference_result(const std::string& built_in_config_path)
     if (std::filesystem::exists(file, unknown)) text = read_entire_file(file);
   }
   if (!text) return {};
-  nlohmann::ordered_json all = nlohmann::ordered_json::parse(*text, nullptr, false);
+  nlohmann::ordered_json all = nlohmann::ordered_json::parse(migrate(*text, file), nullptr, false);
   const nlohmann::ordered_json::json_pointer first{"/sections/0"};
   if (!all.is_object() || !all.contains(first)) {
     throw UsageError(fmt::format("{}: is not a reference result; results/reference/make writes it",

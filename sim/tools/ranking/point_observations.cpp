@@ -32,7 +32,7 @@ void observe_growth_of_point(const PointRuns& point, Observations& seen) {
     for (const ResourceDescription& r : kResourceKinds) {
       if (r.is_quota() || r.is_space()) needs.demand[r.kind] = 0;
     }
-    // Earlier releases could not subtract the streaming of moves.
+    // Only the demand tells the streaming of moves from the requests.
     const bool may_stream = !run->metrics.find(kPeakDemand) && run->metrics[kDataMoved] > 0;
     if (!needs.has_headroom(1 - kSaturated) && !may_stream)
       seen.overload = Saturation{.resource = needs.highest().resource};

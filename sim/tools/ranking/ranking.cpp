@@ -58,7 +58,6 @@ class DesignRanker {
       r_.broken_limits.push_back(describe_broken_limits(point));
     }
     r_.flags.resize(all_.size());
-    // Older results lack the error rates of operations.
     const std::string own_errors =
         operation_error_rate(operation_of_metric(column_metric(r_.metric)));
     if (all_have_metric(all_, own_errors)) r_.error_metric = own_errors;

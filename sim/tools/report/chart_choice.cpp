@@ -13,6 +13,7 @@
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
+#include "sim/config/removed_names.h"
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
@@ -292,6 +293,8 @@ class SweepLayout {
     const std::string pointer = expand_column_spec(name);
     const auto has_it = [&](std::size_t p) { return !std::isnan(estimate_at(p, {pointer}).value); };
     if (std::ranges::any_of(points_, has_it)) return labeled(pointer);
+    if (const std::string hint = removed_path_hint(pointer); !hint.empty())
+      fail(fmt::format("has no metric \"{}\" (--metric){}", name, hint));
     fail(
         fmt::format("has no metric \"{}\" (--metric); choose from {}, or give a path such as "
                     "requests.latency_us.p50",

@@ -12,8 +12,6 @@
 #include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_sink.h"
-#include "sim/metrics/renamed_metrics.h"
-#include "sim/records/whole_file.h"
 #include "sim/tools/assessment/assessment.h"
 #include "sim/tools/assessment/decision.h"
 #include "sim/tools/config/config_file.h"
@@ -29,6 +27,7 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/sweep_files.h"
@@ -52,9 +51,6 @@ struct SectionRuns {
   void add(const StoredResults& result, Selection point, Json chart_data) {
     RunRecord& run = runs.emplace_back(result.runs[0]);
     run.point = std::move(point);
-    if (const double errors = run_error_rate(run.metrics); !std::isnan(errors)) {
-      run.metrics.set(kErrorRate, errors);
-    }
     configs.push_back(result.json->at("config"));
     charts.push_back(std::move(chart_data));
   }
@@ -118,7 +114,7 @@ struct SectionRuns {
   void add_sweep_point_comparison() {
     std::vector<std::string> expected;
     for (const Json& verdict : summary.at("expect")) {
-      expected.push_back(current_metric_name(verdict.at("metric").get<std::string>()));
+      expected.push_back(verdict.at("metric").get<std::string>());
     }
     const std::vector<PointRuns> points = group_by_point(runs);
     std::vector<std::string> metrics;
@@ -366,7 +362,9 @@ class ReportReader {
     if (sections_.empty()) throw UsageError(left_out_);
     add_sections_of_single_results();
     add_distinct_titles(sections_, paths_);
-    return {json_text(Json{{"left_out", left_out_}, {"sections", sections_}}), left_out_};
+    return {json_text(
+                Json{{"format", kStoredFormat}, {"left_out", left_out_}, {"sections", sections_}}),
+            left_out_};
   }
 
  private:
@@ -454,9 +452,7 @@ class ReportReader {
     config.merge_patch(sweep.json->value("config", config));  // without the nulls of `extends`
     RankingCriteria criteria = default_criteria_;
     criteria.matters = config.value("matters", criteria.matters);
-    // The summary's own key includes --set; summaries of earlier releases have only the config's.
-    const auto slo =
-        sweep.json->value("objective", config.value("objective", std::vector<std::string>{}));
+    const auto slo = sweep.json->value("objective", std::vector<std::string>{});
     if (registries_ != nullptr && !slo.empty()) {
       read_or_record_error(folder,
                            [&] { criteria.objective = read_objective(slo, folder, *registries_); });
@@ -472,8 +468,7 @@ class ReportReader {
                     is_drawn ? run_chart_data(one.metrics.json(), one.json->at("config")) : Json{});
       });
     }
-    // Summaries of earlier releases lack these. Their generated answers give way to the ranking.
-    if (!section.summary.contains("compared")) section.add_sweep_point_comparison();
+    // A generated answer gives way to the ranking.
     if (!section.summary.contains("ranking")) {
       const std::string ranked = section.rank_and_summarize_designs(criteria);
       const bool authored = config.contains("answer") || !section.summary.at("expect").empty();
@@ -491,7 +486,7 @@ class ReportReader {
   }
 
   void add_file(const std::string& path) {
-    const std::string text = read_entire_file(path);
+    const std::string text = read_stored_json(path);
     if (const auto sections = member_text(text, "sections")) {
       for (Json& section : Json::parse(*sections)) add_section(std::move(section), path);
     } else if (member_text(text, "strategies") && member_text(text, "objective")) {
@@ -557,7 +552,9 @@ void append_multiline_json(std::string& text, const Json& json, int expanded_dep
 }
 
 std::string single_section_data_file(Json section) {
-  const Json all{{"left_out", Json::array()}, {"sections", Json::array({std::move(section)})}};
+  const Json all{{"format", kStoredFormat},
+                 {"left_out", Json::array()},
+                 {"sections", Json::array({std::move(section)})}};
   return report_json({.json = json_text(all), .left_out = {}});
 }
 

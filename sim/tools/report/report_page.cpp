@@ -65,8 +65,8 @@ std::string read_report_asset(const std::filesystem::path& folder, const std::st
   return std::filesystem::exists(folder / name, unknown) ? read_entire_file(folder / name) : "";
 }
 
-/// Adds what data files do not store, and so those of earlier releases get too: the dimension of
-/// each metric, and the tables of a sharding plan.
+/// Adds what data files do not store: the dimension of each metric, and the tables of a sharding
+/// plan.
 std::string with_derived_members(const std::string& data) try {
   nlohmann::ordered_json report = nlohmann::ordered_json::parse(data);
   if (!report.contains("sections")) return data;

@@ -13,7 +13,6 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/config/json_text.h"
 #include "sim/config/parse_double.h"
-#include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/diagnosis/bottleneck.h"
 #include "sim/tools/output/metric_labels.h"
@@ -164,7 +163,6 @@ Json timeline_chart_data(const Json& metrics) {
   for (const char* column : {"interval_s", "start_s", "completed", "failed", "p99_us"}) {
     shown[column] = metrics.at("timeline").at(column);
   }
-  // Results of earlier releases lack the last of these.
   for (const char* column : {"max_utilisation", "moved_bytes"}) {
     if (metrics.at("timeline").contains(column)) shown[column] = metrics.at("timeline")[column];
   }
@@ -241,7 +239,7 @@ Json strategy_load_chart_data(const Json& load) {
           {"chance", load.at("chance")}};
 }
 
-/// A list of shares, rounded for charts. Empty if a result of an earlier version lacks it.
+/// A list of shares, rounded for charts. Empty if the result lacks it.
 Json rounded_fractions_json(const Json& from, const char* array_pointer) {
   Json numbers = from.value(Json::json_pointer{array_pointer}, Json::array());
   for (Json& n : numbers) n = std::round(n.get<double>() * 1e6) / 1e6;
@@ -296,13 +294,8 @@ Json strategy_chart_data(const Json& strategy, const Json& metrics, const Json& 
 
 }  // namespace
 
-double run_error_rate(const MetricValues& run) {
-  return run.value_or(kErrorRate,
-                      run["/metrics/requests/failed/total"] / run["/metrics/requests/offered"]);
-}
-
 Json run_chart_data(const Json& metrics, const Json& config) {
-  const MetricValues run{with_current_metric_names(numeric_metrics_by_pointer(metrics))};
+  const MetricValues run{numeric_metrics_by_pointer(metrics)};
   Json shown = Json::object();
   Json missing = Json::array();
   // An old or edited result may lack the data of a chart; the other charts are still shown.
@@ -322,7 +315,7 @@ Json run_chart_data(const Json& metrics, const Json& config) {
   // Only runs that wait for row locks show that component.
   if (Json& parts = shown["slowest"]; parts.contains("lock") && parts["lock"] == 0)
     parts.erase("lock");
-  shown["never"] = json_of_number(run_error_rate(run));
+  shown["never"] = json_of_number(run[kErrorRate]);
   shown["moved"] = data_moved_chart_data(run);
   add("events", "events", Json::array(), [&] { return config_event_markers(config); });
   add("moves", "rebalancing", Json::array(), [&] { return rebalancing_markers(metrics); });

@@ -13,10 +13,6 @@ namespace shardsim {
 nlohmann::ordered_json run_chart_data(const nlohmann::ordered_json& metrics,
                                       const nlohmann::ordered_json& config);
 
-/// The error rate; in results of earlier versions, failed over offered requests. NaN for a lab
-/// study.
-double run_error_rate(const MetricValues& run);
-
 /// The placement strategies that one study compares. The report treats each as a run.
 struct StudiedStrategies {
   std::vector<RunRecord> runs;                ///< with only the metrics of placement_metrics()

@@ -38,7 +38,6 @@ std::string scorecard_cell_values(const Json& cell) {
   const auto percent = [&](const char* name) {
     return format_percent(number_of_json(cell.at(name)).value_or(NAN));
   };
-  // Earlier releases stored only the utilization.
   const bool has_demand = cell.contains("demand");
   const ResourceKind resource =
       resource_kind_named(cell.value(has_demand ? "demand_resource" : "resource", ""));
@@ -48,7 +47,6 @@ std::string scorecard_cell_values(const Json& cell) {
                      description_of(resource).label(), percent("errors"), percent("errors_before"));
 }
 
-/// Results of earlier releases have no measurements and no growth limit.
 void append_stored_measurement_rows(DataTable& table, const Json& designs) {
   const Json measurements = designs.at(0).value("measurements", Json::array());
   for (std::size_t i = 0; i < measurements.size(); ++i) {

@@ -191,15 +191,15 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
     if (const Json& omissions = summary["assessment"].at("not_modeled"); !omissions.empty())
       section["not_modeled"] = omissions;
   }
-  const auto is_older_and_capped = [](const RunRecord& run) {
+  const auto is_capped_without_demand = [](const RunRecord& run) {
     return is_imbalance_capped(run.metrics) && !run.metrics.find(kPeakDemand);
   };
-  if (std::ranges::any_of(runs, is_older_and_capped)) {
+  if (std::ranges::any_of(runs, is_capped_without_demand)) {
     section["doubts"].push_back(
         {{"setting", "imbalance"},
          {"text",
-          "it is capped where nodes are saturated, since an earlier release wrote these results; "
-          "run them again to measure the demand"},
+          "it is capped where nodes are saturated, since these results have no demand; "
+          "run them again to measure it"},
          {"point", Json::object()}});
   }
   const Json compared = summary.value("compared", Json::array());
@@ -215,14 +215,8 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
                                     {"metric", part.metric},
                                     {"at_most", json_of_number(part.at_most.value_or(NAN))}});
   }
-  for (std::size_t i = 0; i < compared.size() && !slo.empty() && section.contains("ranking"); ++i) {
-    const Json& ranking = summary["ranking"];
-    const auto flag = ranking.at("flags").at(i).get<std::string>();
-    // Older summaries have only the flags.
-    section["points"][i]["holds"] = ranking.contains("meets_slo")
-                                        ? ranking["meets_slo"].at(i).get<bool>()
-                                        : flag != disqualification_label(DesignFlag::misses_slo);
-  }
+  for (std::size_t i = 0; i < compared.size() && !slo.empty() && section.contains("ranking"); ++i)
+    section["points"][i]["holds"] = summary["ranking"].at("meets_slo").at(i).get<bool>();
   section["settings"] = Json::array();
   const std::vector<std::string> titles = setting_titles(settings);
   for (std::size_t i = 0; i < settings.size(); ++i) {

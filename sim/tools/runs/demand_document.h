@@ -12,7 +12,7 @@ namespace shardsim {
 std::string imbalance_text(const MetricValues& run);
 
 /// The demand of a single run: each operation's work, each cost's share and the data added per day.
-/// Unless the run is overloaded, most of it is verbose. Empty for a result of an earlier release.
+/// Unless the run is overloaded, most of it is verbose. Empty for a result without demand.
 Document demand_document(const MetricValues& run, SizeUnits units = {});
 
 }  // namespace shardsim

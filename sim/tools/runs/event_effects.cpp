@@ -42,11 +42,11 @@ struct TimelineInterval {
 };
 
 /// A timeline counts requests where they end, which may be after the next event. This moves each
-/// p99 to the last interval in which such a request can have begun. Results of model 17 or earlier
-/// lack the start and cause of errors, which then move if all of them are timeouts. No value moves
+/// p99 to the last interval in which such a request can have begun. Errors without a recorded start
+/// and cause move too, if all of them are timeouts. No value moves
 /// to an interval before `first_event`, so that the requests in flight at that event do not count
 /// toward the baseline. `timeline` has the columns of all requests, or those of one operation,
-/// which lack start and cause too.
+/// which lack start and cause.
 std::vector<TimelineInterval> intervals_by_request_start(const Json& metrics, const Json& timeline,
                                                          const Json& config,
                                                          std::size_t first_event) {

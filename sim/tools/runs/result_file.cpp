@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <sys/utsname.h>
-#include <xxhash.h>
 
 #include <charconv>
 #include <cmath>
@@ -12,7 +11,6 @@
 
 #include "sim/config/explain.h"
 #include "sim/config/json_text.h"
-#include "sim/config/renamed.h"
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
@@ -45,6 +43,7 @@ constexpr std::string_view kResultSchema =
 "additionalProperties": false,
 "properties": {
   "$schema": {"type": "string"},
+  "format": {"type": "integer", "minimum": 2, "description": "The file format; 2 if absent."},
   "shardsim": {"type": "string", "description": "The shardsim version that wrote the result."},
   "model": {"type": "integer", "minimum": 1,
     "description": "The model version. Results of the same config may differ between versions."},
@@ -109,6 +108,8 @@ constexpr std::string_view kResultSchema =
       "description": "The settings that came from a sweep or the command line."},
     "origins": {"type": "object",
       "description": "The settings that a built-in problem assumed, and the precedence of all."}}},
+  "changed_defaults": {"type": "object", "description":
+    "In a migrated result: the new default of each setting that has its former default here."},
   "sharding": {"type": "object",
     "description": "The sharding plan of a config with several tables. Only --json prints it."},
   "run": {"type": "object",
@@ -127,15 +128,11 @@ constexpr std::string_view kResultSchema =
 }  // namespace
 
 std::string resolved_config(Scenario& scenario) {
-  JsonValue config = resolved_config_json([&](Fields& f) { f.add(scenario); });
-  apply_stored_spellings(config);
-  return pretty_json_text(config);
+  return pretty_json_text(resolved_config_json([&](Fields& f) { f.add(scenario); }));
 }
 
 JsonValue resolved_settings(Scenario& scenario, const std::string& file) {
-  JsonValue config = parse_json(resolved_config(scenario), file);
-  apply_setting_renames(config, file);
-  return config;
+  return parse_json(resolved_config(scenario), file);
 }
 
 Result run_point(Scenario& scenario, const RunOptions& options) {
@@ -158,10 +155,6 @@ Result result_of_run(Scenario& scenario, RunResult run) {
   result.tables = std::move(run.tables);
   result.sampling = std::move(run.sampling);
   return result;
-}
-
-std::string hash_of_text(std::string_view text) {
-  return fmt::format("{:016x}", XXH64(text.data(), text.size(), 0));
 }
 
 std::string config_hash(std::string_view resolved_config, std::string_view content_hash) {
@@ -217,13 +210,13 @@ std::string result_text(const Result& r) {
   }
   for (const auto& [name, value] : r.measured) run["measured"][name] = json_of_number(value);
   return fmt::format(
-      "{{\n\"$schema\": \"result.schema.json\",\n\"shardsim\": \"{}\",\n\"model\": {},\n"
-      "\"name\": {},\n"
+      "{{\n\"$schema\": \"result.schema.json\",\n\"format\": {},\n\"shardsim\": \"{}\",\n"
+      "\"model\": {},\n\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
       "{}{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}{}{}\"run\": {}\n}}\n",
-      kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
-      r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
+      kStoredFormat, kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)),
+      r.seed, r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.demand.empty() ? "" : fmt::format("\"demand\": {},\n", r.demand),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
       max_throughputs.empty() ? ""

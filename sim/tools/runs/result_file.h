@@ -15,6 +15,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/stats/verdicts.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/result_members.h"
 
 namespace shardsim {
@@ -62,16 +63,13 @@ struct Result {
 
 /// The config of a scenario as JSON text, with a value for every setting.
 std::string resolved_config(Scenario& scenario);
-/// The same as a value with the current names of settings. Messages about it name `file`.
+/// The same as a value. Messages about it name `file`.
 JsonValue resolved_settings(Scenario& scenario, const std::string& file);
 
 /// Runs a scenario. The verdicts, the answer and the warnings of the result are left empty.
 Result run_point(Scenario& scenario, const RunOptions& options);
 /// The same for a run that has finished.
 Result result_of_run(Scenario& scenario, RunResult run);
-
-/// XXH64 of a text, as 16 hexadecimal digits.
-std::string hash_of_text(std::string_view text);
 
 /// The hash of everything that a result depends on: the config, the model version, and the content
 /// of the files that the config names.

@@ -74,7 +74,7 @@ class StoredRuns {
         write(file, result_text_for_folder(cached, store_.folder));
       record = load_cached_run(store_.folder / file, store_.keep);
       record.replaced = !record.cached;
-      // Earlier releases of this model have the same metrics, but no demand.
+      // The summary needs the demand, which no migration can derive.
       if (!store_.read_only && record.metrics.json().contains("requests") &&
           !record.metrics.json().contains("demand"))
         record = {};

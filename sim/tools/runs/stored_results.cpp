@@ -12,11 +12,11 @@
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/metrics/renamed_metrics.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/metric_values.h"
 
@@ -48,7 +48,7 @@ constexpr ValueType kBoolType{&Json::is_boolean, "true or false"};
 struct StoredValue {
   std::string_view pointer;  ///< * matches every element or member
   ValueType type;
-  bool required{};  ///< if its parent exists; in all released versions
+  bool required{};  ///< if its parent exists
 };
 constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/shardsim", kStringType},
@@ -62,6 +62,7 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/demand", kObjectType},
     {"/run", kObjectType},
     {"/run/config_folder", kStringType},
+    {"/changed_defaults", kObjectType},
     {"/set", kListType},
     {"/set/*", kStringType},
     {"/expect", kListType},
@@ -148,7 +149,7 @@ void read_max_throughput(const Json& result, RunRecord& run) {
 }
 
 StoredResults read_result(const std::string& path) {
-  StoredResults read{.path = path, .text = read_entire_file(path), .json = {}};
+  StoredResults read{.path = path, .text = read_stored_json(path), .json = {}};
   protect_input_file(std::filesystem::path{path});
   Json all = parse_stored_json(read.text, path, true);
   read.metrics = {std::string{member_text(read.text, "metrics").value_or("")},
@@ -158,7 +159,7 @@ StoredResults read_result(const std::string& path) {
       all.contains("metrics_hash") && all["metrics_hash"] != hash_of_text(read.metrics.text());
   RunRecord& run = read.runs.emplace_back(RunRecord{.status = RunStatus::ok, .file = path});
   run.seed = all.value("seed", std::uint64_t{0});
-  run.metrics = MetricValues{with_current_metric_names(read.metrics.numbers())};
+  run.metrics = MetricValues{read.metrics.numbers()};
   run.metrics.read_challenge(read.metrics.json());
   try {
     run.batches = read.metrics.batches();
@@ -177,7 +178,7 @@ StoredResults read_sweep(const std::filesystem::path& folder) {
   if (!is_sweep_folder(folder))
     throw UsageError(folder.string() + ": has no summary.json, so it is not a finished sweep");
   const std::string summary = folder / kSummary;
-  StoredResults read{.path = folder, .text = read_entire_file(summary), .json = {}};
+  StoredResults read{.path = folder, .text = read_stored_json(summary), .json = {}};
   read.json = std::make_shared<Json>(parse_stored_json(read.text, summary, false));
   if (!read.json->contains("points")) throw edited_file_error(summary, "/points", "is missing");
   for (const Json& point : read.json->at("points")) {
@@ -186,7 +187,7 @@ StoredResults read_sweep(const std::filesystem::path& folder) {
       run.point.emplace_back(to_json_pointer(setting), json_text(value));
     Numbers numbers;
     for (const auto& [metric, value] : point.at("metrics").items()) {
-      if (const auto x = number_of_json(value)) numbers.emplace(current_metric_name(metric), *x);
+      if (const auto x = number_of_json(value)) numbers.emplace(metric, *x);
     }
     run.seed = point.at("seed").get<std::uint64_t>();
     run.metrics = MetricValues{std::move(numbers)};
@@ -204,18 +205,20 @@ StoredResults load_results(const std::string& path) {
 }
 
 Json result_json(const std::filesystem::path& file) {
-  return parse_stored_json(read_entire_file(file), file.string(), true);
+  return parse_stored_json(read_stored_json(file), file.string(), true);
 }
 
 std::string read_result_file_json_member(const std::filesystem::path& file, std::string_view name) {
-  const std::string text = file_text_or_empty(file);
+  const std::string text = migrate(file_text_or_empty(file), file);
   return is_result_json(text) ? std::string{member_text(text, name).value_or("")} : "";
 }
 
 RunRecord load_cached_run(const std::filesystem::path& file,
                           std::span<const std::string> extra_metrics) {
+  std::string text = file_text_or_empty(file);
+  stored_format(text, file.string());  // a later format is no damage, which a rerun would replace
   try {
-    const std::string text = read_entire_file(file);
+    text = migrate(std::move(text), file);
     Json all = Json::parse(text);
     move_demand_into_metrics(all);
     const RunMetrics metrics{std::string{member_text(text, "metrics").value()},

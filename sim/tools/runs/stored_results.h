@@ -14,7 +14,7 @@
 
 namespace shardsim {
 
-/// A result file, or the summary of a sweep, as `run` wrote it.
+/// A result file, or the summary of a sweep, in the current format.
 struct StoredResults {
   std::string path;  ///< the file or folder, as given on the command line
   std::string text;  ///< the whole result file, or the sweep's summary.json
@@ -36,7 +36,8 @@ nlohmann::ordered_json result_json(const std::filesystem::path& file);
 std::string read_result_file_json_member(const std::filesystem::path& file, std::string_view name);
 
 /// The run in a result file of an earlier sweep. It has the status `not_run` if the file is
-/// truncated or was edited. `extra_metrics`: see MetricValues.
+/// truncated or was edited. Throws UsageError if its format is later. `extra_metrics`: see
+/// MetricValues.
 RunRecord load_cached_run(const std::filesystem::path& file,
                           std::span<const std::string> extra_metrics);
 

@@ -9,7 +9,6 @@
 #include <mutex>
 
 #include "sim/config/quantities.h"
-#include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/product_defaults.h"
@@ -46,7 +45,6 @@ JsonValue settings_to_vary(Scenario& scenario, const JsonValue& config, const st
   const std::string_view schema = member_text(text, "table").value();
   text.replace(static_cast<std::size_t>(schema.data() - text.data()), schema.size(), "{}");
   JsonValue settings = parse_json(text, file);
-  apply_setting_renames(settings, file);
   set_value(settings, "/table", *value_at(config, "/table"));
   return settings;
 }

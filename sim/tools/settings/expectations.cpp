@@ -10,6 +10,7 @@
 #include "sim/config/nearest.h"
 #include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
+#include "sim/config/removed_names.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/output/metric_labels.h"
@@ -133,6 +134,7 @@ class ExpectReader {
 
   /// "; did you mean …?", or empty. Wildcards are filled in from `written` where possible.
   std::string suggest_similar_metric(std::string_view written) const {
+    if (std::string hint = removed_path_hint(written); !hint.empty()) return hint;
     const auto pattern = nearest_path(written, known_);
     if (!pattern) return {};
     const std::vector<std::string> steps = split_json_pointer(written);

@@ -20,7 +20,7 @@ Document plan_sections(const Scenario& scenario, Verbosity level);
 /// The same as the member `sharding` of a summary.
 nlohmann::ordered_json plan_summary(const RankedSweep& ranked);
 nlohmann::ordered_json plan_summary(const Scenario& scenario);
-/// The tables that a report shows for that member, which may be of an earlier release.
+/// The tables that a report shows for that member.
 nlohmann::ordered_json report_tables(const nlohmann::ordered_json& sharding);
 
 /// The member `sharding.today`: `stored` if that is of the same plan, or else a new measurement if

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "sim/cluster/featured_metrics.h"
-#include "sim/config/renamed.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/products/products.h"
 #include "sim/tools/assessment/assessment_output.h"
@@ -271,9 +270,7 @@ DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::s
   }
   DataTable table{.all_rows_in = "points.csv", .key_columns = std::max<std::size_t>(keys, 1)};
   table.rows.resize(ranked.ranking.points.size());
-  std::vector<std::string> named = settings;
-  if (csv) std::ranges::transform(settings, named.begin(), &stored_setting_name);
-  const std::vector<std::string> setting_headings = setting_titles(named);
+  const std::vector<std::string> setting_headings = setting_titles(settings);
   const auto add_setting_column = [&](std::size_t s) {
     table.columns.push_back({setting_headings[s]});
     for (std::size_t i = 0; i < table.rows.size(); ++i) {

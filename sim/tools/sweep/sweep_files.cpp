@@ -12,7 +12,6 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
-#include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/metric_sink.h"
@@ -32,6 +31,7 @@
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/search/design_throughput.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/values/shown_metric.h"
@@ -178,45 +178,6 @@ void append_displayed_imbalance(std::vector<std::string>& metrics,
     append_unique(metrics, std::string{kImbalance});
 }
 
-/// Rebuilds a sweep from the resolved config in the first result of each point.
-ConfigFile rebuild_sweep_config_from_results(const StoredResults& stored,
-                                             const ConfigOverrides& overrides,
-                                             const Registries& registries) {
-  std::optional<ConfigFile> sweep;
-  std::set<Selection> seen;
-  for (std::size_t i = 0; i < stored.runs.size(); ++i) {
-    const Selection& values = stored.runs[i].point;
-    if (!seen.insert(values).second) continue;
-    const ConfigFile one = load_config(stored.runs[i].file, overrides, registries);
-    if (one.points.size() > one.replications) {
-      throw UsageError(fmt::format(
-          "{}: its summary.json has no config, so --over cannot extend it; name the config itself",
-          stored.path));
-    }
-    if (!sweep) {
-      sweep = one;
-      sweep->points.clear();
-      if (!one.replications_given) {
-        sweep->replications =
-            static_cast<std::uint32_t>(std::ranges::count(stored.runs, values, &RunRecord::point));
-      }
-    }
-    Point first = one.points.front();
-    for (const auto& [setting, value] : values) {
-      first.values.emplace_back(to_json_pointer(setting), value);
-    }
-    for (std::uint32_t r = 0; r < sweep->replications; ++r) {
-      sweep->points.push_back(replicated(first, r));
-    }
-  }
-  sweep->name = stored.json->value("name", sweep->name);
-  sweep->text.clear();  // no single config describes these points
-  sweep->earlier_metrics.reset();
-  sweep->swept = true;
-  sweep->replications_given = true;
-  return std::move(*sweep);
-}
-
 /// Removes the settings whose columns end a row, and returns them.
 std::vector<std::string> take_last_setting_columns(const ConfigFile& config,
                                                    std::vector<std::string>& settings) {
@@ -310,7 +271,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   }
 
   std::vector<std::string> row{"file"};
-  for (const std::string& s : settings) row.push_back(dotted_name(stored_setting_name(s)));
+  for (const std::string& s : settings) row.push_back(dotted_name(s));
   row.insert(row.end(), {"replication", "seed", "config_hash", "error"});
   for (const std::string& m : metrics) row.push_back(dotted_name(m));
   for (const std::string& m : averaged) {
@@ -413,7 +374,7 @@ std::string per_design_csv(const RankedSweep& ranked) {
   }
 
   std::vector<std::string> row{"design"};
-  for (const std::string& s : settings) row.push_back(dotted_name(stored_setting_name(s)));
+  for (const std::string& s : settings) row.push_back(dotted_name(s));
   row.insert(row.end(), {"runs", "rank", "flag"});
   for (const std::string& m : metrics) {
     for (const char* part : {".mean", ".low", ".high"}) row.push_back(dotted_name(m) + part);
@@ -497,7 +458,7 @@ std::string summary_json(const RankedSweep& ranked) {
     judged.push_back(verdict_json(v));
     judged.back()["within"] = json_of_number(v.within);
   }
-  Json all{{"name", config.name}, {"question", config.question}};
+  Json all{{"format", kStoredFormat}, {"name", config.name}, {"question", config.question}};
   if (!config.text.empty()) all["config"] = Json::parse(config.text, nullptr, false);
   all["set"] = config.set;
   all["objective"] = config.objective;
@@ -541,7 +502,7 @@ ConfigFile load_config_of_stored_sweep(const std::string& folder, ConfigOverride
   const StoredResults stored = load_results(folder);
   const nlohmann::ordered_json& summary = *stored.json;
   if (!summary.contains("config") || !summary.contains("set")) {
-    return rebuild_sweep_config_from_results(stored, overrides, registries);
+    throw UsageError(folder + ": its summary.json has no config; name the config itself");
   }
   const auto set = summary["set"].get<std::vector<std::string>>();
   overrides.set.insert(overrides.set.begin(), set.begin(), set.end());

@@ -53,8 +53,7 @@ std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked);
 /// `index.csv`.
 std::string per_design_csv(const RankedSweep& ranked);
 
-/// The config of a finished sweep, from the folder with its results. If `summary.json` has no
-/// config, as in older releases, the points come from the configs in the result files.
+/// The config of a finished sweep, from the folder with its results.
 ConfigFile load_config_of_stored_sweep(const std::string& folder, ConfigOverrides overrides,
                                        const Registries& registries);
 

@@ -152,7 +152,7 @@ void MetricValues::read_challenge(const nlohmann::ordered_json& metrics) {
   std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics);
   if (!outcome) return;
   if (!metrics.contains("demand")) {
-    // An older result cannot separate streaming from requests, so only space counts during a move.
+    // Only the demand tells streaming from requests, so only space counts during a move.
     needs_ = {};
     if (!outcome->is_streaming)
       needs_.demand[resource_kind_named(outcome->peak_resource)] = outcome->peak_utilization;

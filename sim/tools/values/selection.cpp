@@ -8,7 +8,6 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/parse_double.h"
-#include "sim/config/renamed.h"
 
 namespace shardsim {
 
@@ -56,7 +55,7 @@ bool selection_matches_sweep_point(const Selection& selection, const Selection& 
 nlohmann::ordered_json selection_json(const Selection& selection) {
   nlohmann::ordered_json values = nlohmann::ordered_json::object();
   for (const auto& [setting, value] : selection) {
-    values[stored_setting_name(setting)] = nlohmann::ordered_json::parse(value, nullptr, false);
+    values[setting] = nlohmann::ordered_json::parse(value, nullptr, false);
   }
   return values;
 }

@@ -21,7 +21,7 @@ std::string one_of(Draws& d, const std::array<const char*, Count>& words) {
 /// Selects `orders`: up to three tables, with any partition key and index type.
 bool use_orders_system(Plan& p, Draws& d) {
   constexpr std::array<const char*, 3> kBy{"customer", "order", "time"};
-  constexpr std::array<const char*, 3> kIndex{"local", "global", "later"};
+  constexpr std::array<const char*, 3> kIndex{"local", "global", "async"};
   p.set("/system", "\"orders\"");
   p.non_kv_system = true;
   p.several_tables = true;
@@ -87,7 +87,7 @@ bool use_time_series_system(Plan& p, Draws& d) {
 /// videos back tags that they had lost.
 bool use_video_system(Plan& p, Draws& d) {
   if (p.non_kv_system) return false;
-  constexpr std::array<const char*, 3> kIndex{"local", "global", "later"};
+  constexpr std::array<const char*, 3> kIndex{"local", "global", "async"};
   const auto number = [&](std::string_view name, std::uint64_t n) {
     p.set(fmt::format("/video/{}", name), fmt::format("{}", n));
   };

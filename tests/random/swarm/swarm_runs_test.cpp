@@ -178,7 +178,7 @@ TEST(Audit, FindsNondeterministicResults) {
 TEST(Audit, FindsOrdersMissingFromAnIndex) {
   constexpr const char* kOrders = R"({
     "name": "judged", "system": "orders", "duration": "500ms", "cluster": { "nodes": 5 },
-    "orders": { "by_time": "later" },
+    "orders": { "by_time": "async" },
     "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "place": 1 } } })";
   const Registries& wrapped = with_wrapped_store<wrap, orders>();
   EXPECT_EQ(checked_run(kOrders, "judged", false, wrapped).violation.text, "");
@@ -189,7 +189,7 @@ TEST(Audit, FindsOrdersMissingFromAnIndex) {
 TEST(Audit, FindsUncountedViewsAndVideosMissingFromAnIndex) {
   constexpr const char* kVideos = R"({
     "name": "judged", "system": "video", "duration": "500ms", "cluster": { "nodes": 5 },
-    "video": { "by_tag": "later" },
+    "video": { "by_tag": "async" },
     "workload": { "arrivals": { "rate": "1k/s" }, "mix": { "view": 1 } } })";
   const Registries& wrapped = with_wrapped_store<wrap, video_store>();
   EXPECT_EQ(checked_run(kVideos, "judged", false, wrapped).violation.text, "");

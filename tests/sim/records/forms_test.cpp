@@ -274,7 +274,7 @@ TEST(Forms, VideoCatalogMetricsDoNotDependOnFileFormat) {
     videos += fmt::format("v{},c{},dogs|sport {}|cats,{}\n", i, i % 3, i % 4, 2000 - 100 * i);
   }
   const std::string config = R"({"system": "video", "duration": "100ms", "cluster": {"nodes": 4},
-      "video": {"partition_by": "tag", "catalogue": {"file": "f"}}, "workload": {"mix": {"tag": 1}}})";
+      "video": {"partition_by": "tag", "catalog": {"file": "f"}}, "workload": {"mix": {"tag": 1}}})";
   expect_same_metrics(
       config, videos,
       joined(

@@ -12,9 +12,13 @@
 namespace shardsim::tidy {
 namespace {
 
-/// The tables of short names, shorthands and renamed settings.
-constexpr std::array kTablesOfNames{"sim/tools/config/short_names.", "sim/tools/config/shorthands.",
-                                    "sim/tools/config/workload_shorthands.", "sim/config/renamed."};
+/// The tables of short names, shorthands and renamed settings, and the migration of stored files.
+constexpr std::array kTablesOfNames{"sim/tools/config/short_names.",
+                                    "sim/tools/config/shorthands.",
+                                    "sim/tools/config/workload_shorthands.",
+                                    "sim/config/renamed.",
+                                    "sim/config/removed_names.",
+                                    "sim/tools/stored/"};
 
 bool names_setting_of(const std::string& system, const std::string& code) {
   return std::ranges::any_of(

@@ -14,7 +14,7 @@ TEST(OrdersAllocation, NoAllocationsOnceEveryOrderWasUpdated) {
     "system": "orders", "duration": "17s",
     "cluster": { "nodes": 20, "node": { "servers": 4 } },
     "orders": { "partition_by": "order", "by_customer": "global", "commit": "two_phase",
-                "by_time": "later", "past_orders": 10 },
+                "by_time": "async", "past_orders": 10 },
     "workload": { "arrivals": { "rate": "20k/s" },
                   "keys": { "count": 200, "distribution": "uniform" },
                   "mix": { "get": 0.4, "list": 0.2, "update": 0.4 } },

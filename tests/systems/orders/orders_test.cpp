@@ -50,7 +50,7 @@ INSTANTIATE_TEST_SUITE_P(
         OrderFanOut{"ByTime", R"("partition_by": "time")", 1, 10, 10, 1},
         OrderFanOut{"ByTimeInShards", R"("partition_by": "time", "time_shards": 4)", 1, 10, 10, 4},
         OrderFanOut{"ByOrderWithIndexes",
-                    R"("partition_by": "order", "by_customer": "global", "by_time": "later")", 2, 1,
+                    R"("partition_by": "order", "by_customer": "global", "by_time": "async")", 2, 1,
                     1, 1},
         OrderFanOut{"ByCustomerWithIndexOfIds", R"("by_order": "global")", 2, 1, 1, 10}),
     [](const auto& i) { return i.param.name; });
@@ -77,7 +77,7 @@ TEST(Orders, ReplayedCsvTraceReachesAllIndexes) {
   }
   // The last order is placed two seconds before the end, so the outbox has time to empty.
   const Json m =
-      orders_metrics(R"("partition_by": "customer", "by_order": "global", "by_time": "later")",
+      orders_metrics(R"("partition_by": "customer", "by_order": "global", "by_time": "async")",
                      R"("duration": "4s", "cluster": { "nodes": 6 },
          "workload": { "trace": { "file": "orders.csv", "speed": 1000,
                                   "columns": { "time": "time", "key": "customer" } },
@@ -126,14 +126,14 @@ class RandomFaultRun {
 // An index may lack an order only if the order was never acknowledged.
 TEST(Orders, AcknowledgedOrdersReachAllIndexesDespiteFaults) {
   const std::vector<std::string> kinds{
-      R"("by_time": "later", "by_order": "later")",
+      R"("by_time": "async", "by_order": "async")",
       R"("by_time": "global", "commit": "two_phase")",
       R"("by_time": "global", "by_order": "global")",
       R"("by_time": "async", "by_order": "async", "time_shards": 4, "outbox_batching": true)",
-      R"("partition_by": "order", "by_customer": "global", "by_time": "later",
+      R"("partition_by": "order", "by_customer": "global", "by_time": "async",
          "split": { "customers": 5, "into": 4, "share": 0.02, "window": "100ms" })",
       R"("partition_by": "time", "time_shards": 4, "order_ids": "with_shard",
-         "by_customer": "later")"};
+         "by_customer": "async")"};
   std::uint64_t placed = 0;
   std::uint64_t half_written = 0;
   constexpr std::uint64_t kRuns = kSanitized ? 10 : 60;
@@ -187,7 +187,7 @@ TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
 
 // A partition provides 1,000 write units per second, and all index entries have the same customer.
 TEST(Orders, HotIndexPartitionLimitsWriteThroughput) {
-  for (const char* index : {"global", "later"}) {
+  for (const char* index : {"global", "async"}) {
     const Json m =
         orders_metrics(fmt::format(R"("partition_by": "order", "by_customer": "{}")", index),
                        R"("duration": "5s", "warmup": "2s", "clients": { "retries": 0 },

@@ -13,7 +13,7 @@ TEST(VideoAllocation, NoAllocationsOnceAllIndexEntriesExist) {
   const ConfigFile config = config_from_text(R"({
     "system": "video", "duration": "17s",
     "cluster": { "nodes": 20, "node": { "servers": 4 } },
-    "video": { "by_creator": "global", "by_tag": "later", "tags": 12, "tags_per_video": 4,
+    "video": { "by_creator": "global", "by_tag": "async", "tags": 12, "tags_per_video": 4,
                "tag_exponent": 0, "tag_salts": 2, "top_refresh": "100ms", "view_batch": "10ms",
                "counter_shards": 2 },
     "workload": { "arrivals": { "rate": "20k/s" },

@@ -45,7 +45,7 @@ INSTANTIATE_TEST_SUITE_P(
         // the ten, and writes another.
         VideoFanOut{"ByVideoWithIndexes", R"("by_creator": "global", "by_tag": "global")", 1, 12, 3,
                     1, 1, 1},
-        VideoFanOut{"ByVideoWithLateIndexes", R"("by_creator": "later", "by_tag": "later")", 1, 1,
+        VideoFanOut{"ByVideoWithLateIndexes", R"("by_creator": "async", "by_tag": "async")", 1, 1,
                     1, 1, 1, 1},
         VideoFanOut{"ByVideoWithAnIndexByCreatorAndTag", R"("by_creator_and_tag": "global")", 1, 11,
                     3, 10, 10, 1},
@@ -168,12 +168,12 @@ Json run_video_with_faults(const std::string& video, std::uint64_t seed) {
 
 TEST(Video, IndexesConvergeToCurrentTagsDespiteFaults) {
   const std::vector<std::string> kinds{
-      R"("by_tag": "later", "by_creator_and_tag": "global")",
-      R"("partition_by": "tag", "by_video": "in_id", "by_creator_and_tag": "later")",
-      R"("by_tag": "later", "by_creator": "global", "rank_by_views": true)",
+      R"("by_tag": "async", "by_creator_and_tag": "global")",
+      R"("partition_by": "tag", "by_video": "in_id", "by_creator_and_tag": "async")",
+      R"("by_tag": "async", "by_creator": "global", "rank_by_views": true)",
       R"("by_tag": "global", "view_batch": "100ms", "rank_by_views": true)",
-      R"("partition_by": "creator", "by_video": "lookup", "by_tag": "later", "creator_salts": 3)",
-      R"("partition_by": "tag", "by_video": "in_id", "tag_salts": 3, "by_creator": "later")"};
+      R"("partition_by": "creator", "by_video": "lookup", "by_tag": "async", "creator_salts": 3)",
+      R"("partition_by": "tag", "by_video": "in_id", "tag_salts": 3, "by_creator": "async")"};
   std::uint64_t edits = 0;
   std::uint64_t late = 0;
   std::uint64_t views_lost = 0;
@@ -227,7 +227,7 @@ TEST(Video, VideoViewUpdatesTheIndexEntryOfEachOfItsTags) {
   const auto jobs = [](const Json& m) {
     return m["hotspot"]["node_requests"]["mean"].get<double>() * 10;
   };
-  for (const char* index : {"global", "later"}) {
+  for (const char* index : {"global", "async"}) {
     const Json each = run(fmt::format(R"("by_tag": "{}", "rank_by_views": true)", index).c_str());
     const double views = each["ops"]["view"]["completed"].get<double>();
     EXPECT_GT(views, 900);

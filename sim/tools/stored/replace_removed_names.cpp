@@ -1,0 +1,132 @@
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "sim/config/json_text.h"
+#include "sim/config/removed_names.h"
+#include "sim/config/text.h"
+#include "sim/metrics/metric_path.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/stored/steps.h"
+
+// Files name a setting in many ways: by nested keys, by a pointer or a dotted path as a key, or by
+// a mix of these, below a design or a sweep. So a setting matches the end of the path of all keys.
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// The members that hold the paths of settings.
+constexpr std::string_view kMembersWithSettings =
+    "setting pointer columns overrides assumed precedence";
+/// The members of a config that mention metrics.
+constexpr std::string_view kMembersWithMetrics = "show rank_by expect objective slo answer matters";
+
+/// `key` may have several segments, and `parent` is the path that leads to it.
+std::string key_with_current_names(std::string key, const std::string& parent = {}) {
+  for (const Renamed& setting : removed_settings()) {
+    const std::size_t start = setting.before.rfind('/') + 1;
+    const std::string_view word = std::string_view{setting.before}.substr(start);
+    const std::size_t at = key.find(word);
+    if (at == std::string::npos) continue;
+    if (pointer_without_indexes(parent + "/" + key.substr(0, at + word.size()))
+            .ends_with(setting.before))
+      key.replace(at, word.size(), setting.now.substr(start));
+  }
+  return key;
+}
+
+std::string current_value_of(const std::string& path, std::string value) {
+  for (const RemovedValue& removed : kRemovedValues) {
+    if (value == removed.before && pointer_without_indexes(path).ends_with(removed.setting))
+      return std::string{removed.now};
+  }
+  return value;
+}
+
+std::string text_with_current_metrics(std::string_view text) {
+  const auto is_in_name = [](char c) {
+    return is_alphanumeric(c) || std::string_view{"_./~"}.find(c) != std::string_view::npos;
+  };
+  std::string result;
+  for (auto at = text.begin(); at != text.end();) {
+    const auto end = std::max(at + 1, std::find_if_not(at, text.end(), is_in_name));
+    const std::string word{std::exchange(at, end), end};
+    const std::string before = metric_pointer(word);
+    const std::string now = replace_deprecated_name(before, removed_metrics());
+    result += now == before ? word : word.starts_with('/') ? now : dotted_name(now);
+  }
+  return result;
+}
+
+void replace_names_below(Json& json, const std::string& path) {
+  if (json.is_array()) {
+    for (Json& element : json) replace_names_below(element, path);
+  } else if (json.is_object()) {
+    Json renamed = Json::object();
+    for (const auto& member : json.items()) {
+      const std::string key = key_with_current_names(member.key(), path);
+      // A factor of a decision lists the `values` of its `setting`.
+      const bool is_factor = key == "values" && renamed.value("setting", Json{}).is_string();
+      replace_names_below(member.value(),
+                          is_factor ? renamed["setting"].get<std::string>() : path + "/" + key);
+      renamed[key] = std::move(member.value());
+    }
+    json = std::move(renamed);
+  } else if (json.is_string()) {
+    auto& text = json.get_ref<std::string&>();
+    const std::string_view member = std::string_view{path}.substr(path.rfind('/') + 1);
+    if (is_listed(member, kMembersWithSettings)) text = key_with_current_names(text);
+    text = current_value_of(path, text);
+  }
+}
+
+void replace_metrics_below(Json& json) {
+  if (json.is_string()) json = text_with_current_metrics(json.get<std::string>());
+  if (json.is_structured()) std::for_each(json.begin(), json.end(), replace_metrics_below);
+}
+
+/// An entry of a summary's `set`: "PATH=VALUE", where the value is JSON or a word.
+std::string assignment_with_current_names(const std::string& assignment) {
+  const std::size_t sign = assignment.find('=');
+  if (sign == std::string::npos) return assignment;
+  const std::string path = key_with_current_names(assignment.substr(0, sign));
+  const std::string text = assignment.substr(sign + 1);
+  const Json before = Json::accept(text) ? Json::parse(text) : Json(text);
+  Json value = before;
+  replace_names_below(value, path);
+  if (is_listed(trimmed(path, "/"), kMembersWithMetrics)) replace_metrics_below(value);
+  return path + "=" + (value == before ? text : json_text(value));
+}
+
+void replace_names_in_table(Json& rows) {
+  for (std::size_t column = 0; !rows.empty() && column < rows[0].size(); ++column) {
+    const std::string name = key_with_current_names(rows[0][column].get<std::string>());
+    rows[0][column] = name;
+    for (Json& row : rows)
+      row.at(column) = current_value_of(name, row.at(column).get<std::string>());
+  }
+}
+
+}  // namespace
+
+void replace_removed_names(StoredFile& file) {
+  Json& json = file.json;
+  if (file.kind == StoredFile::Kind::table) return replace_names_in_table(json);
+  for (const auto& member : json.items()) {
+    if (!is_listed(member.key(), "metrics demand")) replace_names_below(member.value(), "");
+  }
+  if (file.kind != StoredFile::Kind::summary) return;
+  for (Json& assignment : json.at("set"))
+    assignment = assignment_with_current_names(assignment.get<std::string>());
+  replace_metrics_below(json.at("objective"));
+  if (!json.contains("config")) return;
+  for (const auto& member : json["config"].items()) {
+    if (is_listed(member.key(), kMembersWithMetrics)) replace_metrics_below(member.value());
+  }
+}
+
+}  // namespace shardsim
