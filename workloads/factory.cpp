@@ -378,12 +378,13 @@ std::unique_ptr<Workload> BuiltInWorkloadFactory::build(const WorkloadInput& inp
     const double cycle_ns =
         config.arrivals.on.nanoseconds().mean() + config.arrivals.off.nanoseconds().mean();
     if (static_cast<double>(input.duration.count()) > kMaxBursts * cycle_ns) {
-      throw UsageError("/workload/arrivals/on",
-                       fmt::format("the run would have {:.2g} bursts",
-                                   static_cast<double>(input.duration.count()) / cycle_ns),
-                       fmt::format("use longer bursts, at least {} together with /off",
-                                   readable_us(static_cast<double>(input.duration.count()) /
-                                               kMaxBursts * 1e-3)));
+      throw UsageError(
+          "/workload/arrivals/on",
+          fmt::format("the run would have {} bursts",
+                      plain_number(static_cast<double>(input.duration.count()) / cycle_ns, 2)),
+          fmt::format(
+              "use longer bursts, at least {} together with /off",
+              readable_us(static_cast<double>(input.duration.count()) / kMaxBursts * 1e-3)));
     }
   }
   return std::make_unique<GeneratedWorkload>(in_requests(config, input.operations), input);

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "sim/cluster/key_names.h"
+#include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/engine/portable_math.h"
 #include "workloads/key_sketch.h"
@@ -78,6 +80,7 @@ TraceReplay::TraceReplay(const ReplayConfig& config, const std::string& path,
     : config_(config),
       run_(input.duration),
       hash_of_name_(input.hash_of_name),
+      key_names_(input.key_names),
       reader_(rethrow_as_usage_error([&] {
         return TraceReader{config.trace, path, input.operations, input.columns};
       })),
@@ -125,11 +128,12 @@ std::string TraceReplay::describe_replayed_segment() const {
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
   if (all || (config_.trace.loop && !repeats_segment_of_trace())) return "";
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
-  return fmt::format("; the run replays its {}, {}", which,
-                     reader_.has_dates()
-                         ? format_utc_range(from_ns_, end)
-                         : fmt::format("{:.6g} to {:.6g} s", static_cast<double>(from_ns_) * 1e-9,
-                                       static_cast<double>(end) * 1e-9));
+  return fmt::format(
+      "; the run replays its {}, {}", which,
+      reader_.has_dates()
+          ? format_utc_range(from_ns_, end)
+          : fmt::format("{} to {} s", plain_number(static_cast<double>(from_ns_) * 1e-9),
+                        plain_number(static_cast<double>(end) * 1e-9)));
 }
 
 TraceSummary TraceReplay::summarize_and_sort_trace(const WorkloadInput& input) {
@@ -153,7 +157,7 @@ std::vector<FileRead> TraceReplay::files_read() const {
                config_.trace.file, reader_.log_name(), reader_.describe_layout(),
                format_count_with_noun(s.rows, "row"),
                dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
-                     : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
+                     : fmt::format("{} to {} s", plain_number(first_s), plain_number(last_s)),
                reader_.merged_line_item_count() > 0
                    ? fmt::format(
                          "{} merged by \"{}\"",
@@ -319,8 +323,12 @@ std::optional<std::uint64_t> TraceReplay::last_rank() const {
 
 std::string TraceReplay::name_of(const Key& key) const {
   const auto word = summary_.words.find(key.hash);
-  return word != summary_.words.end() ? word->second.text
-                                      : fmt::format("key of hash {:016x}", key.hash);
+  if (word != summary_.words.end())
+    return key_label(key_names_, word->second.rank, word->second.text);
+  // 24 bits tell untracked keys apart, and do not identify them.
+  constexpr std::uint64_t kPrime = 16'777'213;
+  return key_label(key_names_, summary_.words.size() + key.hash % kPrime,
+                   fmt::format("key of hash {:016x}", key.hash));
 }
 
 Bytes TraceReplay::mean_value_size() const {

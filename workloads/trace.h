@@ -117,6 +117,7 @@ class TraceReplay final : public Workload {
   ReplayConfig config_;
   Duration run_;
   NameHash hash_of_name_;
+  KeyNames* key_names_;
   TraceReader reader_;
   std::uint64_t bad_rows_{};
   bool sorted_{};

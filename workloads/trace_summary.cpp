@@ -121,7 +121,8 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
       ++words[*number].count;
     } else if (words.size() < TraceSummary::kMaxTrackedKeys) {
       numbers.add(hash);
-      words.push_back({.text = std::string{row.key.substr(0, 64)}, .count = 1});
+      words.push_back(
+          {.text = std::string{row.key.substr(0, 64)}, .count = 1, .rank = words.size()});
     } else {
       all_keys_tracked = false;
     }

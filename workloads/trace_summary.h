@@ -22,7 +22,7 @@ struct TraceSummary {
   struct Word {
     std::string text;
     std::uint64_t count{};
-    std::uint64_t rank{};  ///< popularity rank; valid only if all keys are known
+    std::uint64_t rank{};  ///< by popularity if all keys are tracked, otherwise by first appearance
   };
 
   std::uint64_t rows{};

@@ -293,14 +293,15 @@ Document describe_todays_server(const Application& application, const TableSecti
   const std::string cores = server.cores ? how_many(*server.cores, "core")
                                          : how_many(NodeConfig{}.servers, "core") + " assumed";
   doc.value("Today", server.utilization
-                         ? fmt::format("{}, {} busy at {}, so all costs are scaled by {:.3g}",
-                                       cores, readable_percent(*server.utilization), load, factor)
+                         ? fmt::format("{}, {} busy at {}, so all costs are scaled by {}", cores,
+                                       readable_percent(*server.utilization), load,
+                                       shardsim::plain_number(factor, 3))
                          : fmt::format("{}, {}; not calibrated (--cores, --cpu, --rate, --growth)",
                                        cores, load));
   if (section.costs.measured > 0 && (factor > kPlausibleFactor || factor < 1 / kPlausibleFactor)) {
-    doc.warning(fmt::format("--cpu: the measured times give {:.3g}x this utilization; check that "
+    doc.warning(fmt::format("--cpu: the measured times give {}x this utilization; check that "
                             "--cores, --cpu and the rate are of the same server and period",
-                            1 / factor),
+                            shardsim::plain_number(1 / factor, 3)),
                 Verbosity::quiet);
   }
   if (server.growth_per_year && !rate)

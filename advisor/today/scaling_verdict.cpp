@@ -101,11 +101,12 @@ std::vector<std::string> scaling_notes(const ScalingOptions& all, const OptionsJ
       fmt::format("Cores include routers{}; twice the cores is an upper bound.",
                   all.standbys == 0 ? "" : " and " + format_counted_noun(all.standbys, "standby"))};
   std::vector<std::string> given;
-  if (all.scale != 1) given.push_back(fmt::format("{:g}x the exported data", all.scale));
+  if (all.scale != 1)
+    given.push_back(fmt::format("{}x the exported data", plain_number(all.scale)));
   if (all.cost_factor != 1)
-    given.push_back(fmt::format("costs calibrated by {:.3g}x", all.cost_factor));
+    given.push_back(fmt::format("costs calibrated by {}x", plain_number(all.cost_factor, 3)));
   if (all.growth_per_year)
-    given.push_back(fmt::format("growth of {:.3g}x per year", *all.growth_per_year));
+    given.push_back(fmt::format("growth of {}x per year", plain_number(*all.growth_per_year, 3)));
   if (!given.empty()) notes.push_back(fmt::format("Given: {}.", fmt::join(given, ", ")));
   std::ranges::move(scaling_caveats(all, options), std::back_inserter(notes));
   for (const ScalingOption& option : all.sharded) {

@@ -24,6 +24,7 @@
 #include "sim/cluster/setting_traits.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/config_writer.h"
+#include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
 
@@ -208,9 +209,9 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
       if (mean < 0.99 * config_.followers.mean) {
         throw UsageError(
             "/feed/followers/mean",
-            fmt::format("{:.0f} users (/workload/keys/count) allow a mean of at most {:.3g} "
+            fmt::format("{:.0f} users (/workload/keys/count) allow a mean of at most {} "
                         "followers with this exponent (/feed/followers/exponent)",
-                        users, mean),
+                        users, plain_number(mean, 3)),
             "raise the exponent, or leave it out");
       }
       return drawn_graph;

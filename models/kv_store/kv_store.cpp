@@ -15,6 +15,7 @@
 #include "models/store/store_model.h"
 #include "models/systems.h"
 #include "sim/cluster/access_paths.h"
+#include "sim/cluster/key_names.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/system_fit.h"
 #include "sim/cluster/workload.h"
@@ -119,6 +120,7 @@ class ShardListWorkload final : public DerivedWorkload {
       : DerivedWorkload(std::move(drawn), input, "key"),
         list_(std::move(list)),
         read_(std::move(read)),
+        key_names_(input.key_names),
         last_hashes_(list_->hash_upper_bounds()),
         keys_(
             std::max<std::uint64_t>(last_hashes_.size(), static_cast<std::uint64_t>(key_count()))),
@@ -154,7 +156,9 @@ class ShardListWorkload final : public DerivedWorkload {
   }
   std::vector<std::uint64_t> sorted_positions() const override { return {}; }
   std::string name_of(const Key& key) const override {
-    return "key of shard " + list_->shards[shard_of(key.hash)].name;
+    // A shard may be named after a tenant or a range of keys.
+    const std::size_t shard = shard_of(key.hash);
+    return "key of shard " + key_label(key_names_, shard, list_->shards[shard].name);
   }
   std::vector<FileRead> files_read() const override { return {read_}; }
 
@@ -181,6 +185,7 @@ class ShardListWorkload final : public DerivedWorkload {
 
   std::shared_ptr<const ShardList> list_;
   FileRead read_;
+  KeyNames* key_names_;
   std::vector<std::uint64_t> last_hashes_;
   std::uint64_t keys_;
   std::vector<std::uint64_t> ends_;  ///< cumulative key count by shard

@@ -25,7 +25,9 @@ class KeysAtSteps final : public LabKeys {
       shares[i] *= step_;
     }
   }
-  std::string name(std::uint64_t index) const override { return all_.name(rank_of(index)); }
+  std::string name(std::uint64_t index, KeyNames* names) const override {
+    return all_.name(rank_of(index), names);
+  }
   const Popularity& popularity() const override { return all_.popularity(); }
 
  private:

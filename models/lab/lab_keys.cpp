@@ -9,7 +9,6 @@
 #include <mutex>
 #include <string_view>
 
-#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/descending.h"
 #include "sim/records/file_read.h"
@@ -50,7 +49,7 @@ class GeneratedKeys final : public LabKeys {
                            : popularity_.groups[first_rank + i < largest_ ? 0 : 1].share_each;
     }
   }
-  std::string name(std::uint64_t rank) const override {
+  std::string name(std::uint64_t rank, KeyNames* /*names*/) const override {
     return fmt::format("key {}", space_.key_number_of_popularity_rank(rank));
   }
   const Popularity& popularity() const override { return popularity_; }
@@ -95,7 +94,9 @@ class FileKeys final : public LabKeys {
   void rehash(std::uint64_t first_rank, std::span<Key> keys, NameHash hash) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) keys[i].hash = hash(names_[first_rank + i]);
   }
-  std::string name(std::uint64_t rank) const override { return escape_invalid_utf8(names_[rank]); }
+  std::string name(std::uint64_t rank, KeyNames* names) const override {
+    return key_label(names, rank, names_[rank]);
+  }
   const Popularity& popularity() const override { return popularity_; }
   std::string how_read() const override { return read_; }
   std::string ambiguity() const override { return ambiguity_; }

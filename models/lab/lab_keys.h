@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/key_names.h"
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
 
@@ -28,8 +29,8 @@ class LabKeys {
     static_cast<void>(keys);
     static_cast<void>(hash);
   }
-  /// The name of the key with this rank, for display.
-  virtual std::string name(std::uint64_t rank) const = 0;
+  /// The name of the key with this rank in the metrics. `names` is for key_label().
+  virtual std::string name(std::uint64_t rank, KeyNames* names) const = 0;
   virtual const Popularity& popularity() const = 0;
   /// A display summary of how the key file was parsed; empty for generated keys.
   virtual std::string how_read() const { return {}; }

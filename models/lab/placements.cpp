@@ -16,6 +16,7 @@
 #include "models/placement/registry.h"
 #include "models/placement/slots.h"
 #include "models/shard_lists/slot_map.h"
+#include "sim/cluster/key_names.h"
 #include "sim/config/explain.h"
 #include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
@@ -167,12 +168,13 @@ struct SharedSetup {
 };
 
 /// Adds the ten hottest keys to the answer, and the mean read amplification from salting.
-void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const SharedSetup& setup) {
+void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const SharedSetup& setup,
+                  KeyNames* names) {
   for (std::size_t i = 0; i < setup.hottest.size(); ++i) {
     const bool salted = i < setup.salted_keys;
     if (salted) answer.reads_per_read += setup.shares[i] * (setup.salts - 1);
     if (i < kHotKeys) {
-      answer.hot.push_back({keys.name(i), setup.shares[i], salted ? setup.salts : 1});
+      answer.hot.push_back({keys.name(i, names), setup.shares[i], salted ? setup.salts : 1});
     }
   }
 }
@@ -265,14 +267,14 @@ StrategyAnswer summarize_strategy(const Epochs& epochs, const StrategyTally& tal
 }
 
 /// Returns the replica sets of every key; empty if there are too many keys to list.
-std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, NameHash hash,
-                                       bool has_fixed_partitions) {
+std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, KeyHash hash,
+                                       bool has_fixed_partitions, KeyNames* names) {
   constexpr std::uint64_t kMaxListedKeys = 100;
   if (keys.count() > kMaxListedKeys) return {};
   std::vector<Key> all(keys.count());
   std::vector<double> unused(all.size());
   keys.fill(0, all, unused);
-  keys.rehash(0, all, hash);
+  keys.rehash(0, all, hash.of_name);
   std::vector<PlacedKey> placed;
   for (const Key& key : all) {
     const auto nodes = [&](const std::unique_ptr<Placement>& epoch) {
@@ -281,11 +283,15 @@ std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs
       for (const NodeId node : replicas) numbers.push_back(node.value);
       return numbers;
     };
-    placed.push_back({.name = keys.name(placed.size()),
+    placed.push_back({.name = keys.name(placed.size(), names),
                       .place = static_cast<double>(key_space_position(key, *epochs.now)) * 0x1p-64,
                       .nodes = nodes(epochs.now),
                       .add = nodes(epochs.grown),
                       .remove = nodes(epochs.shrunk)});
+    // An exact position would give the key away.
+    if ((epochs.now->keeps_order() || hash.is_reversible) &&
+        has_key_placeholder(placed.back().name))
+      placed.back().place = std::floor(placed.back().place * 256) / 256;
     if (has_fixed_partitions) placed.back().partition = epochs.now->locate(key).partition.value;
   }
   return placed;
@@ -624,7 +630,7 @@ PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& 
   a.nodes = setup.start.members.size();
   a.hot_keys = setup.hot_keys;
   a.salted_keys = setup.salted_keys;
-  add_hot_keys(a, *keys, setup);
+  add_hot_keys(a, *keys, setup, input.key_names);
   for (std::size_t i = 0; i < epochs.size(); ++i) {
     StrategyAnswer& strategy =
         a.strategies.emplace_back(summarize_strategy(epochs[i], tallies[i], setup));
@@ -638,7 +644,7 @@ PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& 
     const bool has_fixed_partitions = epochs[i].now->keeps_order() ||
                                       factories_[i].factory->size(make_placement_input(input.seed));
     strategy.each_key =
-        locate_each_key(*keys, epochs[i], key_hash(i).of_name, has_fixed_partitions);
+        locate_each_key(*keys, epochs[i], key_hash(i), has_fixed_partitions, input.key_names);
     // Generated keys are numbers, which every strategy hashes with XXH64.
     const bool hashes_numbers = p.key_file.empty() && !epochs[i].now->keeps_order();
     strategy.hash = hashes_numbers ? "xxh64" : key_hash(i).name;

@@ -12,6 +12,7 @@
 #include "models/lab/studies.h"
 #include "models/placement/choices.h"
 #include "sim/config/fields.h"
+#include "sim/config/readable.h"
 #include "sim/metrics/load.h"
 #include "workloads/zipf.h"
 
@@ -64,10 +65,10 @@ void StreamPartitioning::describe(Fields& settings) {
 std::vector<std::string> parameter_errors(const StreamPartitioning& params) {
   constexpr double kMaxStates = 1e9;
   if (params.workers / params.hot_key_share_threshold() <= kMaxStates) return {};
-  return {fmt::format(
-      "/lab/theta: {} allows {:.3g} hot keys, each tracking {} workers; at least {:.3g}",
-      params.hot_key_share_threshold(), 1 / params.hot_key_share_threshold(), params.workers,
-      params.workers / kMaxStates)};
+  return {fmt::format("/lab/theta: {} allows {} hot keys, each tracking {} workers; at least {}",
+                      params.hot_key_share_threshold(),
+                      plain_number(1 / params.hot_key_share_threshold(), 3), params.workers,
+                      plain_number(params.workers / kMaxStates, 3))};
 }
 
 /// Sends messages to workers, and records which workers have seen which key.

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/config/readable.h"
+
 namespace shardsim {
 
 void HotConfig::set_cluster_size(std::uint32_t node_count) {
@@ -26,9 +28,9 @@ void HotConfig::describe(Fields& settings) {
   // The sketch takes 512 bytes / share.
   if (const double min_share = std::min(1e-4, 0.01 / nodes); share < min_share) {
     settings.objection(
-        "share", fmt::format("a key with less than 1% of a node's load is not hot; at least {:.3g} "
+        "share", fmt::format("a key with less than 1% of a node's load is not hot; at least {} "
                              "for {} nodes",
-                             min_share, nodes));
+                             plain_number(min_share, 3), nodes));
   }
 }
 

@@ -201,10 +201,13 @@ void ChosenHash::describe(Fields& settings) {
 
 KeyHash ChosenHash::key_hash() const {
   const KeyHashFunction& function = kKeyHashFunctions[static_cast<std::size_t>(function_)];
-  if (use_ == HashUse::ketama)
-    return {function_ == Function::md5 ? "ketama_md5" : function.option.name, function.on_ketama};
-  return {function.option.name,
-          use_ == HashUse::position ? function.as_position : function.as_number};
+  const bool is_ketama = use_ == HashUse::ketama;
+  return {.name = is_ketama && function_ == Function::md5 ? "ketama_md5" : function.option.name,
+          .of_name = is_ketama                   ? function.on_ketama
+                     : use_ == HashUse::position ? function.as_position
+                                                 : function.as_number,
+          .is_reversible = function_ == Function::identity || function_ == Function::java_string ||
+                           function_ == Function::java_long};
 }
 
 std::uint64_t ChosenHash::strategy_input(const Key& key) const {

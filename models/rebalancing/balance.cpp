@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "models/placement/spread.h"
+#include "sim/config/readable.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
@@ -124,10 +125,11 @@ PlannedMove Balance::move_replica(std::uint32_t partition, std::uint32_t from_no
   const double over = mean_ > 0 ? 1 / mean_ : 0;
   PlannedMove move{
       .partition = input_->partitions[partition].id, .from = leaves, .to = joins, .load = load};
-  move.reason = fmt::format(
-      "node {} had {:.3g} times the mean and node {} {:.3g}; partition {} is {:.3g} of it",
-      leaves.value, relative_load(from_node) * over, joins.value, relative_load(to_node) * over,
-      move.partition.value, load / input_->nodes[from_node].capacity * over);
+  move.reason =
+      fmt::format("node {} had {} times the mean and node {} {}; partition {} is {} of it",
+                  leaves.value, plain_number(relative_load(from_node) * over, 3), joins.value,
+                  plain_number(relative_load(to_node) * over, 3), move.partition.value,
+                  plain_number(load / input_->nodes[from_node].capacity * over, 3));
   replace_node(replicas_[partition], leaves, joins);
   std::erase(holds_[from_node], partition);
   holds_[to_node].insert(std::ranges::lower_bound(holds_[to_node], partition), partition);

@@ -72,8 +72,9 @@ void add_partition_key_warnings(const StoredTables& tables, std::size_t table, s
     problems.push_back(
         {Problem::Kind::note, setting,
          fmt::format("the largest value of {} has {} of the rows, so its nodes hold at least "
-                     "{:.2g} times the mean",
-                     key, readable_percent(share), share * target.nodes / target.replicas),
+                     "{} times the mean",
+                     key, readable_percent(share),
+                     plain_number(share * target.nodes / target.replicas, 2)),
          "split it (/table/split), or add a column to the key"});
   }
 }

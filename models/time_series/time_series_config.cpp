@@ -404,13 +404,14 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   if (!(sent > 0) || !(merges || !has_sealed_blocks() || run_migrates_data)) return all;
   const double stored = workload.key_count() / devices_per_write() / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
-    all.push_back({Problem::Kind::warning, "/time_series/interval",
-                   fmt::format("the stored data assumes {} devices that write every {}, or {} "
-                               "writes/s, but clients send {} writes/s",
-                               readable_count(workload.key_count()), text_of(interval),
-                               readable_count(stored), readable_count(sent)),
-                   fmt::format("{:.3g}s matches that rate",
-                               workload.key_count() / devices_per_write() / sent)});
+    all.push_back(
+        {Problem::Kind::warning, "/time_series/interval",
+         fmt::format("the stored data assumes {} devices that write every {}, or {} "
+                     "writes/s, but clients send {} writes/s",
+                     readable_count(workload.key_count()), text_of(interval),
+                     readable_count(stored), readable_count(sent)),
+         fmt::format("{}s matches that rate",
+                     plain_number(workload.key_count() / devices_per_write() / sent, 3))});
   }
   return all;
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "models/store/service.h"
+#include "sim/cluster/key_names.h"
 #include "sim/config/explain.h"
 #include "sim/config/json_value.h"
 
@@ -42,6 +43,7 @@ VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& 
                          const VideoConfig& config, std::optional<VideoList> list, Ask ask)
     : DerivedWorkload(std::move(videos), input, "video"),
       operations_(input.operations),
+      key_names_(input.key_names),
       ask_(ask),
       config_(config),
       catalogue_(list ? Catalogue{config_, *std::move(list)}
@@ -76,7 +78,7 @@ std::string VideoStream::name_of(const Key& key) const {
   if (!views_) return DerivedWorkload::name_of(key);
   const VideoList& list = *catalogue_.imported_videos();
   const std::size_t number = list.index_of(key);
-  return list.key(number).hash == key.hash ? std::string{list.name(number)}
+  return list.key(number).hash == key.hash ? key_label(key_names_, number, list.name(number))
                                            : fmt::format("new video {:016x}", key.hash);
 }
 

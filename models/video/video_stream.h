@@ -79,6 +79,7 @@ class VideoStream final : public DerivedWorkload, public IdentifiedKeys {
   void draw_video_by_view_count(Request& request, bool is_upload);
 
   std::span<const Operation> operations_;
+  KeyNames* key_names_;
   Ask ask_;
   VideoConfig config_;
   Catalogue catalogue_;

@@ -11,6 +11,7 @@
 #include "models/placement/registry.h"
 #include "report/laboratory/pasted_keys.h"
 #include "report/laboratory/problems.h"
+#include "sim/cluster/key_names.h"
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
@@ -37,7 +38,7 @@ std::string& keys_read() {
 }
 
 /// Runs the study with the settings that a config has in its section `lab`, and returns the metrics
-/// as JSON: the same text as `shardsim partition --json` prints.
+/// as JSON: the same text as `shardsim partition --json --names` prints.
 std::string metrics_of(std::string_view settings) {
   const std::unique_ptr<Study> placed = study::placements.make(all_placements());
   const ReadReport report = read_fields(parse_json(settings, "settings"), "settings",
@@ -46,7 +47,8 @@ std::string metrics_of(std::string_view settings) {
   const std::vector<std::string> objections = placed->objections();
   if (!objections.empty()) throw UsageError(objections);
   JsonSink sink;
-  placed->run({.chance = false}, sink);
+  KeyNames names{true};
+  placed->run({.chance = false, .key_names = &names}, sink);
   const std::vector<FileRead> files = placed->files_read();
   keys_read() = files.empty() ? "" : files[0].text;
   if (!files.empty() && !files[0].warning.empty()) {

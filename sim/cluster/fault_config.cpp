@@ -258,9 +258,9 @@ class FaultConfigValidator {
     constexpr double kMaxFailuresPerUnit = 1e5;
     const double each_s = seconds(c.mtbf.value_or(duration_)) + seconds(c.mttr.value_or(duration_));
     if (seconds(duration_) <= kMaxFailuresPerUnit * each_s) return;
-    report_error("mtbf", fmt::format("each {} would fail {:.2g} times in the run; at least {}",
+    report_error("mtbf", fmt::format("each {} would fail {} times in the run; at least {}",
                                      c.of == FaultScope::node ? "node" : "failure domain",
-                                     seconds(duration_) / each_s,
+                                     plain_number(seconds(duration_) / each_s, 2),
                                      readable_us(seconds(duration_) / kMaxFailuresPerUnit * 1e6)));
   }
   std::vector<Problem> take_problems() { return std::move(problems_); }

@@ -149,6 +149,7 @@ struct PlacementSize {
 struct KeyHash {
   std::string_view name{};
   NameHash of_name{};
+  bool is_reversible{};  ///< a hash gives its key away, as that of `identity` does
 };
 
 /// A placement strategy with its parameters. It makes a placement for each epoch of a run.

@@ -15,6 +15,8 @@
 
 namespace shardsim {
 
+class KeyNames;
+
 /// An operation's access type, independent of its name in a system. It determines priority,
 /// hedging, caching, capacity use and load estimates.
 enum class Access : std::uint8_t { read, write, read_and_write, scan };
@@ -85,6 +87,7 @@ struct WorkloadInput {
   /// Under a challenge: when it begins, and when its window does. The window ends with the run.
   Duration challenge_start{};
   std::optional<Duration> window_start{};
+  KeyNames* key_names{};  ///< for key_label(); may be null
 };
 
 /// The source of a run's requests. Every random draw depends only on the seed and the request, so
@@ -161,7 +164,7 @@ class Workload {
   virtual std::vector<std::uint64_t> sorted_positions() const { return {}; }
   /// Whether requests insert keys that lie after all others in key order.
   virtual bool new_keys_last() const { return false; }
-  /// The key's display name: "key 17", or its name in the trace.
+  /// The key's display name: "key 17", or key_label() for a key from a user's file.
   virtual std::string name_of(const Key& key) const = 0;
   /// The mean size of a stored record.
   virtual Bytes mean_value_size() const = 0;

@@ -13,13 +13,13 @@ namespace shardsim {
 
 namespace {
 
-/// Formats with three significant digits, without an exponent between 1e-4 and 1e15. NaN becomes
+/// Formats with three significant digits, without an exponent between 1e-9 and 1e15. NaN becomes
 /// "-".
 std::string format_three_significant_digits(double value) {
   if (!std::isfinite(value)) return value > 0 ? "inf" : (value < 0 ? "-inf" : "-");
   if (value == 0) return "0";
   const double size = std::abs(value);
-  if (size < 1e-4) return fmt::format("{:.2e}", value);
+  if (size < 1e-4) return plain_number(value, 3);
   int decimals = 2;
   for (double limit = 9.995; size >= limit && decimals > 0; limit *= 10) --decimals;
   for (double limit = 0.9995; size < limit && decimals < 6; limit /= 10) ++decimals;
@@ -40,6 +40,24 @@ std::string format_with_scaled_unit(double value, double unit_factor,
 }
 
 }  // namespace
+
+std::string plain_number(double value, int digits) {
+  const double size = std::abs(value);
+  if (!(size >= 1e-9 && size < 1e15)) return fmt::format("{:.{}g}", value, digits);
+  const int decimals = digits - 1 - static_cast<int>(std::floor(std::log10(size)));
+  if (decimals <= 0) {
+    const double unit = std::pow(10.0, -decimals);
+    return fmt::format("{:.0f}", std::nearbyint(value / unit) * unit);
+  }
+  std::string text = fmt::format("{:.{}f}", value, decimals);
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text;
+}
+
+std::string brief_count(double count) {
+  return count < 100 ? plain_number(count, 3) : readable_count(count);
+}
 
 std::string readable_us(double microseconds) {
   if (std::isinf(microseconds)) return "unbounded";

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "sim/config/unicode.h"
+#include "sim/cluster/key_names.h"
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
@@ -218,8 +218,9 @@ void describe_hot_key_metrics(const MetricsInput& input, const Popularity& popul
   std::vector<HottestEntry> entries;
   for (const HotKey& k : top) {
     error = std::max({error, k.max_share - k.share, k.share - k.min_share});
-    entries.push_back({k.key.hash, input.key_name ? escape_invalid_utf8(input.key_name(k.key)) : "",
-                       k.share * offered, k.share});
+    const std::string name = input.key_name ? input.key_name(k.key) : "";
+    const bool hides_hash = input.is_key_hash_reversible && has_key_placeholder(name);
+    entries.push_back({hides_hash ? 0 : k.key.hash, name, k.share * offered, k.share});
   }
   sink.number("count_error", error,
               "Maximum absolute error of the key shares, as guaranteed by the Space-Saving sketch.",

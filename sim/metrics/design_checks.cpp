@@ -21,7 +21,7 @@ using FailedChecks = std::vector<FailedCheck>;
 /// "30%", "7.8%", "0.12%"
 std::string two_digit_percent(double share) {
   if (share >= 0.1) return fmt::format("{:.0f}%", 100 * share);
-  return share < 1e-5 ? "0%" : fmt::format("{:.2g}%", 100 * share);
+  return share < 1e-5 ? "0%" : plain_number(100 * share, 2) + "%";
 }
 
 std::string bounded_value_text(double value, Dimension dimension) {
@@ -32,7 +32,7 @@ std::string bounded_value_text(double value, Dimension dimension) {
   if (dimension == Dimension::bytes) return readable_bytes(value);
   if (dimension == Dimension::ops_per_s || dimension == Dimension::per_s)
     return readable_count(value) + "/s";
-  return value >= 1000 ? readable_count(value) : fmt::format("{:.3g}", value);
+  return brief_count(value);
 }
 
 bool bounds_all_errors(const MeasuredBound& bound) {

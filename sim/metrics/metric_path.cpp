@@ -8,6 +8,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "sim/cluster/key_names.h"
 #include "sim/config/json_value.h"
 #include "sim/config/parse_double.h"
 #include "sim/config/text.h"
@@ -39,11 +40,20 @@ std::string abbreviated_json(const Json* value) {
   return text.size() > 60 ? text.substr(0, 57) + "..." : text;
 }
 
+/// Whether an entry of a list of keys or partitions has a placeholder for its key.
+bool is_withheld_key(const Json& object) {
+  const auto name = object.find("name");
+  return name != object.end() && name->is_string() && has_key_placeholder(name->get<std::string>());
+}
+
 std::optional<Difference> find_json_difference(const Json& a, const Json& b,
                                                const std::string& json_pointer) {
   if (a == b) return {};
   if (a.is_object() && b.is_object()) {
+    // Only one of the runs had --names, which changes the members that identify a key.
+    const bool is_withheld_once = is_withheld_key(a) != is_withheld_key(b);
     for (const auto& [name, inner] : a.items()) {
+      if (is_withheld_once && (name == "name" || name == "id" || name == "place")) continue;
       const auto other = b.find(name);
       const std::string here = fmt::format("{}/{}", json_pointer, name);
       if (other == b.end())

@@ -80,7 +80,8 @@ struct MetricsInput {
   std::uint64_t bad_rows{};  ///< rows of a trace that could not be read; see Workload::bad_rows()
   Duration spread_over{};    ///< the precision of a trace's times; see Workload::spread_over()
   std::function<std::string(const Key&)> key_name{};
-  double bytes_written{};  ///< bytes of values that clients wrote
+  bool is_key_hash_reversible{};  ///< see KeyHash
+  double bytes_written{};         ///< bytes of values that clients wrote
   /// Bytes that nodes wrote, including replication, rebalancing and repair.
   double bytes_stored{};
   double bytes_read{};  ///< bytes of values that clients received

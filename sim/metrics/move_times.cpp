@@ -204,9 +204,9 @@ std::vector<Problem> endless_move_warnings(
     const std::string limit = move_limit_text(move, value_of);
     warnings.push_back(
         {Problem::Kind::warning, "/store/rebalance/throttle_new_writes",
-         fmt::format("the {} never ends: a node must catch up with {:.3g}MB/s of new writes{}{}",
-                     move.name, new_bytes / 1e6, limit.empty() ? "" : ", but is limited by ",
-                     limit),
+         fmt::format("the {} never ends: a node must catch up with {}MB/s of new writes{}{}",
+                     move.name, plain_number(new_bytes / 1e6, 3),
+                     limit.empty() ? "" : ", but is limited by ", limit),
          value_of(move.metric("throttle_bytes")) > 0
              ? "set a throttle well above that rate"
              : "move fewer partitions at a time, or use larger nodes"});

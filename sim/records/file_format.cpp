@@ -218,9 +218,9 @@ class FileClassifier {
         columns()[1].name.find_first_of("#?0123456789") == std::string::npos)
       return;
     reading_.ambiguity = fmt::format(
-        "line {} ({}) is read as the header, but may be a key without a valid weight. Fix the "
+        "line {} is read as the header, but may be a key without a valid weight. Fix the "
         "weight, or confirm the header with --key NAME",
-        preview().line, preview().column_names_text());
+        preview().line);
   }
 
   bool columns_share_a_value() const {
@@ -292,11 +292,10 @@ class FileClassifier {
       }
     }
     if (!list.possible_title) return FileFormat::key_list;
-    const KeyListLine& title = *list.possible_title;
     reading_.ambiguity = fmt::format(
-        R"("{}" on line {} is read as a key, but may be a title, since no other key has a space. )"
+        R"(line {} is read as a key, but may be a title, since no other key has a space. )"
         R"(Start a title with "# ", or put a key in quotes)",
-        field_excerpt(title.text), title.number);
+        list.possible_title->number);
     return FileFormat::key_list;
   }
 

@@ -6,7 +6,7 @@
 namespace shardsim {
 
 /// A one-line summary of how an input file was parsed, for display: its name, separator, row count
-/// and skipped rows, for example.
+/// and skipped rows, for example. Results store its texts, so they must not quote a key.
 struct FileRead {
   std::string setting;  ///< the setting that names the file, such as "/workload/trace/file"
   std::string text;

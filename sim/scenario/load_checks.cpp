@@ -172,8 +172,8 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
     const bool due_to_hot_key = input.hottest_key_share() * input.e.cluster.nodes >
                                 kImbalanceThreshold * input.replica_count_of_hottest_key();
     const std::string why = due_to_hot_key
-                                ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
-                                              100 * input.hottest_key_share())
+                                ? fmt::format(" (the hottest key has {}% of the requests)",
+                                              plain_number(100 * input.hottest_key_share(), 3))
                                 : std::string{};
     problems.push_back(lasting_overload_warning(
         due_to_hot_key ? "/workload/keys" : pace,
@@ -185,9 +185,9 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
              std::max({peak, busy(t.cores), busy(t.hottest_lock), busy(t.routers), busy(t.caches),
                        busy(t.cache_interfaces), busy(t.disks), busy(t.interfaces)}) < 0.01) {
     problems.push_back({Problem::Kind::note, pace,
-                        fmt::format("CPU utilization is at most {:.2g}%: there is no queueing, "
+                        fmt::format("CPU utilization is at most {}%: there is no queueing, "
                                     "so the results say little about behavior under load",
-                                    100 * peak),
+                                    plain_number(100 * peak, 2)),
                         "raise the request rate to see it"});
   }
 }
@@ -304,21 +304,23 @@ void check_slow_nodes(const LoadCheckInput& input, const std::vector<RatePeriod>
     // A node that is saturated anyway is reported by the other checks.
     if (utilization >= 1 || utilization * factor < 1) continue;
     const std::string setting = fmt::format("/events/{}/factor", i);
-    const std::string what = fmt::format(
-        "node {} is at {} utilization and would need {} when {:g} times slower", most_loaded,
-        format_load_percent(utilization), format_load_percent(utilization * factor), factor);
+    const std::string what =
+        fmt::format("node {} is at {} utilization and would need {} when {} times slower",
+                    most_loaded, format_load_percent(utilization),
+                    format_load_percent(utilization * factor), plain_number(factor));
     if (const char* bypass = slow_node_mitigation_name(input)) {
       problems.push_back({Problem::Kind::note, setting,
                           fmt::format("{}, but requests may avoid it by {}", what, bypass)});
       continue;
     }
     const bool replicated = input.e.system_properties().replicas > 1;
-    problems.push_back(load_warning(
-        setting, what + ": its queue grows while it is slow",
-        fmt::format("use a factor below {:.3g} or a lower request rate{}", 1 / utilization,
-                    replicated ? "; hedged reads (/clients/hedge) or a load-aware "
-                                 "/store/replication/replica_choice may avoid the node"
-                               : "")));
+    problems.push_back(
+        load_warning(setting, what + ": its queue grows while it is slow",
+                     fmt::format("use a factor below {} or a lower request rate{}",
+                                 plain_number(1 / utilization, 3),
+                                 replicated ? "; hedged reads (/clients/hedge) or a load-aware "
+                                              "/store/replication/replica_choice may avoid the node"
+                                            : "")));
   }
 }
 
@@ -371,9 +373,10 @@ std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Wo
   return Problem{
       Problem::Kind::note, "/workload/keys",
       fmt::format(
-          "the hottest key has {:.3g}% of the requests and {} replica{}: the most "
+          "the hottest key has {}% of the requests and {} replica{}: the most "
           "loaded node has {:.{}f} times the mean load, and placement alone can't balance it",
-          100 * share, replicas, replicas == 1 ? "" : "s", imbalance, imbalance < 10 ? 1 : 0)};
+          plain_number(100 * share, 3), replicas, replicas == 1 ? "" : "s", imbalance,
+          imbalance < 10 ? 1 : 0)};
 }
 
 }  // namespace shardsim

@@ -37,6 +37,8 @@ struct Registries {
   FileProfile (*look_at_file)(const ProfileRequest& request){};
   /// Rebalancing planners that configs can name besides the built-in ones; see plugin.h.
   std::vector<const Plugin*> planner_plugins{};
+  /// Receives the names of the keys that runs read from files. If null, the names are dropped.
+  KeyNames* key_names{};
 };
 
 /// The metrics of a lab study (a scenario without simulated time).

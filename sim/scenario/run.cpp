@@ -353,6 +353,8 @@ class ScenarioRun {
     input.bad_rows = workload_->bad_rows();
     input.spread_over = workload_->spread_over();
     input.key_name = [this](const Key& key) { return workload_->name_of(key); };
+    const std::optional<KeyHash> key_hash = scenario_.system_properties().key_hash;
+    input.is_key_hash_reversible = key_hash && key_hash->is_reversible;
     if (auto* names = dynamic_cast<PartitionNames*>(system_.get())) {
       input.partition_name = std::bind_front(&PartitionNames::partition_name, names);
       input.stores_partition = std::bind_front(&PartitionNames::stores_partition, names);
@@ -475,7 +477,9 @@ void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand ser
 
 RunResult run_lab_study(const Scenario& scenario, const RunOptions& options) {
   const auto begun = std::chrono::steady_clock::now();
-  StudyInput input{.seed = scenario.seed, .threads = options.threads};
+  StudyInput input{.seed = scenario.seed,
+                   .threads = options.threads,
+                   .key_names = scenario.registries().key_names};
   if (options.progress) {
     static constexpr Duration kFullProgress{1'000'000'000};
     input.progress = [&](double part) {
@@ -516,7 +520,8 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
       .hash_of_name = system.key_hash ? system.key_hash->of_name : system.placement->hash_of_name,
       .columns = scenario.system_part<WorkloadMapping>().column_names(),
       .challenge_start = scenario.challenge.at,
-      .window_start = scenario.challenge.on ? std::optional{scenario.warmup} : std::nullopt};
+      .window_start = scenario.challenge.on ? std::optional{scenario.warmup} : std::nullopt,
+      .key_names = scenario.registries().key_names};
   return scenario.system_part<WorkloadMapping>().map_workload(scenario.workload().build(input),
                                                               input);
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/cluster/failure_domains.h"
+#include "sim/cluster/key_names.h"
 #include "sim/cluster/listed_topology.h"
 #include "sim/cluster/read_guarantees.h"
 #include "sim/cluster/setting_traits.h"
@@ -135,8 +136,11 @@ void Scenario::set_base_folder(const std::string& folder) {
 }
 
 std::string Scenario::content_hash() const {
-  return is_study() ? study_->content_hash()
-                    : workload_->content_hash() + system_part<InputFiles>().content_hash();
+  const std::string files =
+      is_study() ? study_->content_hash()
+                 : workload_->content_hash() + system_part<InputFiles>().content_hash();
+  // A result with the names of keys must not be reused in place of one without them.
+  return files.empty() || keeps_key_names(registries_->key_names) ? files : files + "\nno names";
 }
 
 void Scenario::describe_product(Fields& f) {

@@ -117,7 +117,8 @@ class Scenario {
   }
   /// Sets the config's folder, against which relative paths are resolved.
   void set_base_folder(const std::string& folder);
-  /// Hash of the names and contents of the input files. It is part of the config's hash.
+  /// Hash of the names and contents of the input files, and of whether results name their keys. It
+  /// is part of the config's hash. Empty if there are no files.
   std::string content_hash() const;
 
  private:

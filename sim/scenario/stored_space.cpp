@@ -95,8 +95,8 @@ std::optional<Problem> small_disk_warning(const ClusterConfig& cluster,
       fmt::format("a disk of {} is full while the cluster is {:.0f}% full, since nodes get "
                   "data by their weight, not by their disks",
                   readable_bytes(disk_of(fullest)), 100 * stored / space),
-      fmt::format("set this weight to {:.2g}, with a placement that supports weights",
-                  weight_per_byte(roomiest) * disk_of(fullest))};
+      fmt::format("set this weight to {}, with a placement that supports weights",
+                  plain_number(weight_per_byte(roomiest) * disk_of(fullest), 2))};
 }
 
 SystemReport report_at_start(const Scenario& scenario) {

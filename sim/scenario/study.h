@@ -15,6 +15,8 @@
 
 namespace shardsim {
 
+class KeyNames;
+
 /// The seed, thread count and callbacks for one run of a study.
 struct StudyInput {
   std::uint64_t seed{1};
@@ -29,6 +31,7 @@ struct StudyInput {
   std::function<void(const std::string& name, const std::function<std::size_t()>& work)> measure{};
   /// Whether to simulate the random-hash baselines of placements, which can take most of the time.
   bool chance{true};
+  KeyNames* key_names{};  ///< for key_label(); may be null
 };
 
 /// A scenario without simulated time. It places keys, throws balls into bins or routes streams,

@@ -7,6 +7,7 @@
 
 #include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/advise/candidate_changes.h"
@@ -122,7 +123,7 @@ class LikelyChanges {
     std::string_view unit = value->text;
     const double size = consume_double(unit).value_or(0);
     add_candidate_setting_change("slower migration", pointer,
-                                 fmt::format("\"{:g}{}\"", size / 4, unit),
+                                 fmt::format("\"{}{}\"", plain_number(size / 4), unit),
                                  "rebalancing takes longer");
   }
 
@@ -224,9 +225,10 @@ class LikelyChanges {
       if (value == nullptr) continue;
       std::string_view unit = value->text;
       const double rate = consume_double(unit).value_or(0);
-      add_candidate_setting_change(fmt::format("more {} units", kind), pointer,
-                                   fmt::format("\"{:.3g}{}\"", std::ceil(rate * factor), unit),
-                                   "more capacity units");
+      add_candidate_setting_change(
+          fmt::format("more {} units", kind), pointer,
+          fmt::format("\"{}{}\"", plain_number(std::ceil(rate * factor), 3), unit),
+          "more capacity units");
     }
   }
 

@@ -27,7 +27,7 @@ std::string varied_setting_title(const BreakevenOptions& axis) {
 /// Formats a value of the varied setting: 5, 0.65, 12.5k, 20ms.
 std::string format_setting_value(const BreakevenOptions& axis, double value) {
   if (axis.time) return readable_us(value * 1e6);
-  return value < 10'000 ? fmt::format("{:.4g}", value) : readable_count(value);
+  return value < 10'000 ? plain_number(value, 4) : readable_count(value);
 }
 
 std::string format_crossover_value(const BreakevenOptions& axis, const Crossover& crossover) {

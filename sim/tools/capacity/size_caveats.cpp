@@ -178,8 +178,8 @@ DefaultCostShares default_cost_shares(const SizedCluster& sized, const JsonValue
 
 std::string known_error_text(const KnownError& error) {
   if (error.benchmarks == 0) return "They are untested";
-  const std::string low = fmt::format("{:.2g}x", error.min_ratio);
-  const std::string high = fmt::format("{:.2g}x", error.max_ratio);
+  const std::string low = fmt::format("{}x", plain_number(error.min_ratio, 2));
+  const std::string high = fmt::format("{}x", plain_number(error.max_ratio, 2));
   return fmt::format("In {}, they gave {} the real CPU time",
                      format_counted_noun(error.benchmarks, "published benchmark"),
                      low == high ? low : low + " to " + high);

@@ -33,6 +33,7 @@ inline constexpr int kGood = 0;
 inline constexpr int kRunFailed = 1;
 inline constexpr int kBadUsage = 2;
 inline constexpr int kExpectFailed = 3;
+inline constexpr int kUndecided = 4;
 
 /// A command, such as `shardsim run`. Its source file holds only options and dispatch.
 ///

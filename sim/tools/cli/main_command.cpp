@@ -13,6 +13,7 @@
 #include <ostream>
 #include <utility>
 
+#include "sim/cluster/key_names.h"
 #include "sim/config/nearest.h"
 #include "sim/config/removed_names.h"
 #include "sim/engine/error.h"
@@ -49,7 +50,8 @@ constexpr const char* kExamples = R"(Examples:
   shardsim list placements
   shardsim explain ring
 
-Exit status: 0 success; 1 the run failed; 2 bad usage or config; 3 an expectation failed.)";
+Exit status: 0 success; 1 the run failed; 2 bad usage or config; 3 an expectation or --fail-if failed;
+4 --fail-if is undecided.)";
 
 /// Handles two conventions that CLI11 lacks. After "--" all arguments are files, even
 /// if their names begin with a dash. And `help` and `version` mean --help and --version.
@@ -161,8 +163,8 @@ int fail_with_message(const Terminal& terminal, const std::string& message, int 
   return status;
 }
 
-int parse_and_run(std::vector<std::string> arguments, const Registries& registries,
-                  Terminal terminal, std::ostream& raw_out) {
+int parse_and_run(std::vector<std::string> arguments, Registries registries, Terminal terminal,
+                  std::ostream& raw_out) {
   CLI::App app{"Simulates sharded clusters: partitioning, hot keys, rebalancing and failures.",
                "shardsim"};
   app.require_subcommand(1);
@@ -206,7 +208,10 @@ int parse_and_run(std::vector<std::string> arguments, const Registries& registri
   const CLI::App* command = app.get_subcommands().front();
   // The --format of `report` is that of its file.
   if (command->get_name() != commands::report.name) terminal.tables = table_format(*command);
-  const PluginSet with_plugins{plugins, registries};
+  const CLI::Option* names_option = command->get_option_no_throw("--names");
+  KeyNames key_names{names_option != nullptr && !names_option->empty() && names_option->as<bool>()};
+  terminal.key_names = registries.key_names = &key_names;
+  const PluginSet with_plugins{plugins, std::move(registries)};
   const int status = runs[command->get_name()]({with_plugins.registries(), terminal});
   terminal.out.flush();
   // Output to a full disk or a closed pipe is an error, even if the command succeeded.

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
@@ -66,6 +67,12 @@ std::pair<std::string, JsonValue> parse_swept_values(const std::string& option_t
 
 }  // namespace
 
+std::string decimal_option_text(const std::string& text) {
+  const std::optional<std::uint64_t> number = text_as_number<std::uint64_t>(text);
+  if (!number) throw CLI::ValidationError(fmt::format("\"{}\" is not a whole number", text));
+  return std::to_string(*number);
+}
+
 void add_config_argument(CLI::App& command, std::string& config, const char* help) {
   add_required_argument(command, "config", config, help);
 }
@@ -113,6 +120,7 @@ void add_replications_option(CLI::App& command, std::vector<std::string>& set, c
   };
   command.add_option_function<std::uint32_t>("--seeds", append, help)
       ->type_name("N")
+      ->transform(&decimal_option_text)
       ->check(CLI::Range(1, 10'000));
 }
 
@@ -169,6 +177,11 @@ void add_trace_option(CLI::App& command, std::string& file) {
   add_value_option(
       command, "--trace-out", file, "FILE",
       "Write a trace of the slowest requests and a random sample, for ui.perfetto.dev");
+}
+
+void add_names_option(CLI::App& command) {
+  command.add_flag("--names")->description(
+      "Keep the names of a data file's keys in results, traces and exports");
 }
 
 void add_verbose_option(CLI::App& command, bool& verbose) {

@@ -4,6 +4,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "sim/config/quantities.h"
@@ -17,11 +18,18 @@ struct ConfigOverrides;
 
 // `command` is a CLI::App, whose header is too slow to include here.
 
+/// An integer option's text without leading zeros, which CLI11 would take for octal. Throws
+/// CLI::ValidationError unless it is all digits.
+std::string decimal_option_text(const std::string& text);
+
 /// Adds an option with a value, which --help shows as `placeholder`. An option for a vector may be
 /// repeated, with one value each time.
 auto* add_value_option(auto& command, const char* names, auto& value, const char* placeholder,
                        const std::string& help) {
-  return command.add_option(names, value, help)->type_name(placeholder)->allow_extra_args(false);
+  auto* option = command.add_option(names, value, help);
+  if constexpr (std::is_integral_v<std::remove_cvref_t<decltype(value)>>)
+    option->transform(&decimal_option_text);
+  return option->type_name(placeholder)->allow_extra_args(false);
 }
 /// Adds a required positional argument, or several for a vector.
 void add_required_argument(auto& command, const char* name, auto& value, const char* help) {
@@ -79,6 +87,9 @@ void add_report_option(CLI::App& command, std::string& file);
 
 /// Adds --trace-out, for a trace of the slowest requests and a random sample.
 void add_trace_option(CLI::App& command, std::string& file);
+
+/// Adds --names, which run_command() applies.
+void add_names_option(CLI::App& command);
 
 /// Adds --verbose.
 void add_verbose_option(CLI::App& command, bool& verbose);

@@ -183,6 +183,7 @@ struct PartitionArguments : OutputFlags {
         command, "-o,--out", out, "PATH",
         "Write a result file, or a folder of several, which `report` draws and `run` repeats");
     add_value_option(command, "--csv", csv, "DIR", "Write the tables as CSV");
+    add_names_option(command);
     add_jobs_option(command, jobs, "Threads [one per core]");
     add_verbose_option(command, verbose);
     command.add_flag("--json", json, "Print JSON instead of tables");

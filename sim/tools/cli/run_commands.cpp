@@ -61,6 +61,7 @@ void RunArguments::add_options(CLI::App& command) {
   command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
   command.option_defaults()->group("Further options");
   add_value_option(command, "--csv", csv, "DIR", "Also write the tables as CSV files");
+  add_names_option(command);
   add_jobs_option(command, jobs,
                   "Threads for a sweep [one per core; one per process under mpirun]");
   command.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");

@@ -11,6 +11,7 @@
 #include "sim/config/json_text.h"
 #include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/records/whole_file.h"
@@ -287,8 +288,8 @@ BreakevenOptions parse_setting_range_option(const std::string& option_text, std:
   const auto to = quantity(option_text.substr(dots + 2));
   if (!from || !to || (from->time != to->time && from->value != 0)) throw UsageError(malformed);
   if (from->value >= to->value) {
-    throw UsageError(
-        fmt::format("--over: the range is empty: {:g} is not below {:g}", from->value, to->value));
+    throw UsageError(fmt::format("--over: the range is empty: {} is not below {}",
+                                 plain_number(from->value), plain_number(to->value)));
   }
   return {.setting = setting, .from = from->value, .to = to->value, .time = to->time, .metric = {}};
 }

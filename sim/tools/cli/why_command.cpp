@@ -30,6 +30,7 @@ struct WhyArguments : ConfigArguments {
         ->check(CLI::Range(0, 1000));
     add_trace_option(command, trace_out);
     add_report_option(command, out);
+    add_names_option(command);
     add_format_option(command);
     command.add_flag("--json", json, "Print JSON instead of a table");
     command.add_flag("-q,--quiet", quiet, "Print only the diagnosis, and no progress");

@@ -77,16 +77,12 @@ std::vector<IndirectValue> indirect_values(const ConfigFile& config,
   }
   append_derived_quantities(config, points, all);
   std::erase_if(all, [&](const IndirectValue& column) {
-    const std::string first = indirect_value_text(column.values[0]);
+    const std::string first = brief_count(column.values[0]);
     return std::ranges::count(swept, column.setting) > 0 ||
            std::ranges::all_of(column.values,
-                               [&](double value) { return indirect_value_text(value) == first; });
+                               [&](double value) { return brief_count(value) == first; });
   });
   return all;
-}
-
-std::string indirect_value_text(double value) {
-  return value < 100 ? fmt::format("{:.3g}", value) : readable_count(value);
 }
 
 }  // namespace shardsim

@@ -19,7 +19,4 @@ struct IndirectValue {
 std::vector<IndirectValue> indirect_values(const ConfigFile& config,
                                            const std::vector<const Point*>& points);
 
-/// A value for a table, with three significant digits.
-std::string indirect_value_text(double value);
-
 }  // namespace shardsim

@@ -10,6 +10,7 @@
 #include "sim/cluster/schema_facts.h"
 #include "sim/cluster/system_parts.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/tools/config/shorthands.h"
 
 namespace shardsim {
@@ -77,7 +78,8 @@ void expand_node_rate(ExpandingPoint& point, const JsonValue& rate) {
   }
   const double per_core = parsed.value->per_second / cores;
   if (!(per_core >= kMinRatePerCore && per_core <= kMaxRatePerCore)) {
-    return point.add_error(kNodeRateSetting, fmt::format("that is {:g} ops/s per core", per_core),
+    return point.add_error(kNodeRateSetting,
+                           fmt::format("that is {} ops/s per core", plain_number(per_core)),
                            "from 1 to 10M per core");
   }
   const auto set = [&](const char* cost, JsonValue time) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/config/value_origin.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/time_scales.h"
@@ -54,10 +55,10 @@ bool runs_at_peak(const NamedChallenge& challenge, const Point& plain, const Sce
 }
 
 std::string peak_line(const VaryingRate& rate) {
-  return fmt::format(
-      "Peak: the stated load is judged at its highest rate, {}, which is {:.3g}x its {}",
-      format_rate(rate.peak.per_second), rate.peak.per_second / rate.usual.per_second,
-      rate.steps.empty() ? "mean" : "first step");
+  return fmt::format("Peak: the stated load is judged at its highest rate, {}, which is {}x its {}",
+                     format_rate(rate.peak.per_second),
+                     plain_number(rate.peak.per_second / rate.usual.per_second, 3),
+                     rate.steps.empty() ? "mean" : "first step");
 }
 
 /// Gives the challenge one request of each batch operation of the mix that its window might miss.

@@ -404,7 +404,7 @@ class WorkloadExpander {
           kMeanFollowersSetting,
           fmt::format("no power law has this mean if the top one of {} users has {} followers",
                       readable_count(keys_), readable_count(top_share * keys_)),
-          fmt::format("between {:.4g} and {:.4g}", lowest, highest));
+          fmt::format("between {} and {}", plain_number(lowest, 4), plain_number(highest, 4)));
     }
     double low = kMinExponent * kSteps;
     double high = kMaxExponent * kSteps;

@@ -487,7 +487,7 @@ class BottleneckDiagnoser {
     if (part == "straggler") {
       const double touched = m_["/metrics/requests/partitions_touched"];
       const std::string of =
-          touched > 1.5 ? fmt::format("of {:.3g} partitions", touched) : "replica";
+          touched > 1.5 ? fmt::format("of {} partitions", plain_number(touched, 3)) : "replica";
       return {Bottleneck::straggler, "waiting for the slowest " + of + share};
     }
     if (std::isfinite(m_.find(kSingleShardCalls).value_or(NAN))) {

@@ -24,7 +24,8 @@ constexpr std::int64_t kDay = 24 * kHour;
 /// Formats a duration: "3 days", "1h 00m".
 std::string time_span_text(std::int64_t ns) {
   const double days = static_cast<double>(ns) / static_cast<double>(kDay);
-  if (days >= 2) return fmt::format("{:.3g} days", days);
+  if (days >= 1000) return format_with_thousands_separators(days, 1) + " days";
+  if (days >= 2) return plain_number(days, 3) + " days";
   return format_duration(static_cast<double>(ns) * 1e-9);
 }
 

@@ -11,6 +11,7 @@
 #include <set>
 #include <sstream>
 
+#include "sim/config/readable.h"
 #include "sim/config/removed_names.h"
 #include "sim/config/renamed.h"
 #include "sim/config/text.h"
@@ -85,7 +86,7 @@ FieldRow default_operation_mix_row(const FieldRow& mix, const Registries& regist
     for (const Operation& o : s->operations) total += o.share;
     std::vector<std::string> shares;
     for (const Operation& o : s->operations) {
-      shares.push_back(fmt::format("{} {:.4g}", o.name, o.share / total));
+      shares.push_back(fmt::format("{} {}", o.name, plain_number(o.share / total, 4)));
     }
     row.options.emplace_back(s->name, fmt::format("{}", fmt::join(shares, ", ")));
   }

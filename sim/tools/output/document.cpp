@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/cluster/key_names.h"
+
 namespace shardsim {
 
 namespace {
@@ -86,12 +88,31 @@ std::string Document::Block::terminal_text(const Terminal& t, Verbosity shown,
   }
 }
 
+Document Document::with_key_names(const KeyNames& names) const {
+  Document named = *this;
+  for (Block& b : named.blocks_) {
+    b.text = names.reveal(b.text);
+    for (std::vector<TableCell>& row : b.table.rows) {
+      for (TableCell& cell : row) {
+        if (auto* text = std::get_if<std::string>(&cell)) *text = names.reveal(*text);
+      }
+    }
+    if (b.draw)
+      b.draw = [&names, draw = b.draw](const Terminal& t) { return names.reveal(draw(t)); };
+  }
+  return named;
+}
+
 std::string Document::terminal_text(const Terminal& terminal, Verbosity level) const {
+  std::string text;
+  if (level == Verbosity::quiet) {
+    for (const std::string& line : summary_lines()) text += line + "\n";
+    return text;
+  }
   std::size_t label_width = 0;
   for (const Block& b : blocks_) {
     if (b.level <= level) label_width = std::max(label_width, display_width(b.label));
   }
-  std::string text;
   for (const Block& b : blocks_) {
     if (b.level > level) continue;
     const std::string lines = b.terminal_text(terminal, level, label_width);
@@ -104,12 +125,12 @@ std::string Document::terminal_text(const Terminal& terminal, Verbosity level) c
 
 std::string Document::render(const Terminal& terminal, Verbosity level) const {
   const TableFormat format = terminal.tables;
-  std::string text;
   if (format == TableFormat::text) {
-    if (level != Verbosity::quiet) return terminal_text(terminal, level);
-    for (const std::string& line : summary_lines()) text += line + "\n";
-    return text;
+    return terminal.key_names == nullptr
+               ? terminal_text(terminal, level)
+               : with_key_names(*terminal.key_names).terminal_text(terminal, level);
   }
+  std::string text;
   const bool verbose = level == Verbosity::verbose;
   for (const Block& b : blocks_) {
     if (b.kind != Kind::table || !is_table_shown_in_format(b.formats, format)) continue;

@@ -54,7 +54,8 @@ class Document {
   Document& blank_line();
   Document& append(const Document& other);
 
-  /// The document in the terminal's format. Markdown, LaTeX and CSV get only the tables.
+  /// The document in the terminal's format. Markdown, LaTeX and CSV get only the tables, in which
+  /// the placeholders of keys stay.
   std::string render(const Terminal& terminal, Verbosity level = Verbosity::normal) const;
   /// The lines of text up to a level, unwrapped; by default those that --quiet prints.
   std::vector<std::string> summary_lines(Verbosity level = Verbosity::quiet) const;
@@ -74,6 +75,7 @@ class Document {
   };
   /// Appends a block; a text block with empty text is skipped.
   Document& add(Kind kind, Verbosity level, std::string text, std::string label = {});
+  Document with_key_names(const KeyNames& names) const;
   std::string terminal_text(const Terminal& terminal, Verbosity level) const;
 
   std::vector<Block> blocks_;

@@ -89,6 +89,7 @@ std::string readable_bound(const std::string& metric_pointer, double value) {
 }
 
 std::string format_rate(double ops_per_s) {
+  if (ops_per_s > 0 && ops_per_s < 1e-3) return plain_number(86'400 * ops_per_s, 3) + " ops/day";
   return std::isfinite(ops_per_s) ? readable_count(ops_per_s) + " ops/s" : "-";
 }
 

@@ -10,6 +10,8 @@
 
 namespace shardsim {
 
+class KeyNames;
+
 /// The output format of tables: terminal text, or a format for export.
 enum class TableFormat { text, markdown, latex, csv };
 
@@ -25,10 +27,11 @@ struct Terminal {
   TableFormat tables{TableFormat::text};
   bool json_messages{};  ///< messages and progress on `err` are JSON lines (SHARDSIM_STDERR=json)
   bool logs_progress{};  ///< the process's stderr is a file or pipe, which gets lines of progress
+  const KeyNames* key_names{};  ///< for the placeholders of keys in a document; may be null
 
   Terminal with_streams(std::ostream& new_out, std::ostream& new_err) const {
-    return {new_out, new_err, out_is_terminal, err_is_terminal, utf8,
-            colour,  width,   tables,          json_messages,   logs_progress};
+    return {new_out, new_err, out_is_terminal, err_is_terminal, utf8,     colour,
+            width,   tables,  json_messages,   logs_progress,   key_names};
   }
 };
 

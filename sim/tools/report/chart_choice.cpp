@@ -13,6 +13,7 @@
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/config/removed_names.h"
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
@@ -401,7 +402,7 @@ class SweepLayout {
       // Plain numbers stay as the user wrote them: "10k".
       const double at = x.numbers[p] * (x.dimension == Dimension::number ? 1 : unit.factor);
       tick["at"] = at;
-      if (x.dimension != Dimension::number) tick["text"] = fmt::format("{:.4g}", at);
+      if (x.dimension != Dimension::number) tick["text"] = plain_number(at, 4);
     }
     return {{"title", x.axis_title()},
             {"unit", x.dimension == Dimension::number || x.numbers.empty() ? "" : unit.name},

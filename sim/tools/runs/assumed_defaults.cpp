@@ -340,10 +340,7 @@ class AssumedDefaults {
         return setting_of(assignment) == q.setting;
       };
       if (std::ranges::any_of(setup_.stated().given, is_stated)) continue;
-      add("/workload",
-          fmt::format("{} {}",
-                      q.value < 100 ? fmt::format("{:.3g}", q.value) : readable_count(q.value),
-                      q.title));
+      add("/workload", fmt::format("{} {}", brief_count(q.value), q.title));
     }
   }
 

@@ -199,16 +199,17 @@ Json config_event_markers(const Json& config) {
                       {"text", std::move(text)}});
   }
   for (const Json& flash : config.value("/workload/keys/flash"_json_pointer, Json::array())) {
-    events.push_back({{"at_s", json_duration_member_s(flash, "at")},
-                      {"for_s", json_duration_member_s(flash, "for")},
-                      {"text", fmt::format("hot key: {:.3g}%", 100 * flash.value("share", 0.0))}});
+    events.push_back(
+        {{"at_s", json_duration_member_s(flash, "at")},
+         {"for_s", json_duration_member_s(flash, "for")},
+         {"text", fmt::format("hot key: {}%", plain_number(100 * flash.value("share", 0.0), 3))}});
   }
   for (const auto& [section, marker] : timed_sections_in(config)) {
     if (marker.empty()) continue;
-    events.push_back(
-        {{"at_s", json_duration_member_s(section, "at")},
-         {"for_s", 0.0},
-         {"text", fmt::format("{}: {:.3g}%", marker, 100 * section.value("share", 0.0))}});
+    events.push_back({{"at_s", json_duration_member_s(section, "at")},
+                      {"for_s", 0.0},
+                      {"text", fmt::format("{}: {}%", marker,
+                                           plain_number(100 * section.value("share", 0.0), 3))}});
   }
   for (const Json& step : rate_step_markers(config)) events.push_back(step);
   return events;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -40,7 +41,8 @@ std::string event_action_text(const EventConfig& e) {
   if (!e.outage.empty()) return "outage of " + event_domains_text(e.outage) + disk;
   if (!e.pause.empty()) return "pause of " + event_nodes_text(e.pause);
   if (!e.slow.empty())
-    return fmt::format("{:g}x slowdown of {}", e.factor.value_or(1), event_nodes_text(e.slow));
+    return fmt::format("{}x slowdown of {}", plain_number(e.factor.value_or(1)),
+                       event_nodes_text(e.slow));
   if (!e.cut_off.empty()) return "isolation of " + event_nodes_text(e.cut_off);
   if (e.has_partition) {
     return fmt::format("{} partition of {} from {}", e.partition.one_way ? "one-way" : "network",

@@ -238,7 +238,9 @@ Comparison compare_metrics(std::string_view before, std::string_view after) {
                                "before, {} now",
                                d->pointer, d->before, d->after)};
   }
-  return {true, "the metrics have the same values as the earlier result, formatted differently"};
+  return {
+      true,
+      "the metrics have the same values as the earlier result, but other formatting or key names"};
 }
 
 std::string result_schema(std::string_view metrics_schema) {

@@ -582,9 +582,9 @@ Document trace_quality_notes(double timestamp_resolution_s, double unreadable_ro
   Document doc;
   if (timestamp_resolution_s > 0) {
     doc.note(fmt::format(
-        "The trace's timestamps are rounded to {:g}s, so requests with equal times were spread "
+        "The trace's timestamps are rounded to {}s, so requests with equal times were spread "
         "at random over that interval (/workload/trace/equal_times).",
-        timestamp_resolution_s));
+        plain_number(timestamp_resolution_s)));
   }
   if (unreadable_rows > 0)
     doc.note("Unreadable rows of the trace were skipped: " + readable_count(unreadable_rows) + ".");

@@ -188,7 +188,7 @@ std::string SetupSettings::describe_operation_mix() const {
   double total = 0;
   for (const auto& [name, share] : mix.members) total += share.number();
   for (const auto& [name, share] : mix.members)
-    shares.push_back(fmt::format("{:.3g}% {}", 100 * share.number() / total, name));
+    shares.push_back(fmt::format("{}% {}", plain_number(100 * share.number() / total, 3), name));
   return fmt::format("{}", fmt::join(shares, " + "));
 }
 

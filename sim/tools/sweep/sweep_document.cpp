@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/cluster/featured_metrics.h"
+#include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/products/products.h"
 #include "sim/tools/assessment/assessment_output.h"
@@ -203,7 +204,7 @@ void add_indirect_value_columns(const RankedSweep& ranked, Decision& decision) {
     table.columns.insert(table.columns.begin() + at,
                          {std::string{column.title}, Align::right, "", true});
     for (std::size_t i = 0; i < points.size(); ++i)
-      table.rows[i].emplace(table.rows[i].begin() + at, indirect_value_text(column.values[i]));
+      table.rows[i].emplace(table.rows[i].begin() + at, brief_count(column.values[i]));
   }
 }
 

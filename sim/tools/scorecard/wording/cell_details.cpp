@@ -138,9 +138,9 @@ class CellComparison {
       const std::string work = demand_path_of(operation_of_metric(operation));
       add_column(grid, name_of(operation), [&](const PointRuns& runs) {
         if (std::isnan(runs.mean(work + "/cpu_us"))) return std::string{"-"};
-        return fmt::format("{:.3g}, {}",
-                           std::round(10 * runs.mean(work + "/partitions_touched")) / 10,
-                           value_text_of(work + "/cpu_us", runs));
+        return fmt::format(
+            "{}, {}", brief_count(std::round(10 * runs.mean(work + "/partitions_touched")) / 10),
+            value_text_of(work + "/cpu_us", runs));
       });
     }
     return grid;

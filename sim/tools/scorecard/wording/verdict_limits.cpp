@@ -7,6 +7,7 @@
 #include <cmath>
 #include <vector>
 
+#include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
@@ -83,10 +84,10 @@ std::string growth_line(const ProblemNotes& notes, const Scorecard& card) {
       : limit.is_on_every_node  ? "scatter-gathers load every node"
                                 : fmt::format("a hot key loads one {}", resource.noun);
   return fmt::format(
-      "Growth: more nodes stop helping at {} {:.2g}x this load, because {} in \"{}\" (measured on "
+      "Growth: more nodes stop helping at {} {}x this load, because {} in \"{}\" (measured on "
       "{} nodes){}",
-      limit.is_lower_bound ? "no less than" : "about", limit.load_factor, cause, limit.challenge,
-      limit.nodes,
+      limit.is_lower_bound ? "no less than" : "about", plain_number(limit.load_factor, 2), cause,
+      limit.challenge, limit.nodes,
       limit.failing_nodes > 0
           ? fmt::format("; on {} nodes, it fails even at this load", limit.failing_nodes)
           : "");
