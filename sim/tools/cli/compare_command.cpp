@@ -37,7 +37,7 @@ struct CompareArguments : OutputFlags {
     add_value_option(
         command, "--fail-if", fail_if, "TEXT",
         "Exit with status 3 if a metric changes beyond a limit, such as 'ops.get.p99 > "
-        "+5%'; repeatable");
+        "+5%', and with 4 if the runs cannot tell; repeatable");
     command.add_flag("--force", force,
                      "Compare even if the workloads differ or a result was edited");
     add_value_option(command, "-o,--out", out, "FILE",
@@ -135,7 +135,9 @@ int compare_results(const Session& session, const CompareArguments& arguments) {
                                    comparison_json(compared));
   for (const ComparedResult& c : compared)
     print_caveats_beside_tables(session.terminal, caveats_of_results(c), arguments.verbosity());
-  return std::ranges::any_of(compared, &ComparedResult::fails) ? kExpectFailed : kGood;
+  if (std::ranges::any_of(compared, &ComparedResult::fails)) return kExpectFailed;
+  const auto passes = [](const ComparedResult& c) { return c.limits.empty(); };
+  return std::ranges::all_of(compared, passes) ? kGood : kUndecided;
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -13,6 +12,8 @@
 #include "sim/config/json_text.h"
 #include "sim/config/metric_bound.h"
 #include "sim/config/nearest.h"
+#include "sim/config/parse_double.h"
+#include "sim/config/text.h"
 #include "sim/engine/error.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
@@ -214,7 +215,10 @@ class BaselineComparer {
     const bool adds_demand = has_excess_demand();
     for (const PointRuns& p : points_[0]) {
       const std::ptrdiff_t first = std::ssize(c.changes);
-      for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
+      std::vector<std::string> metrics;
+      for (const auto& entry : p.runs.front()->metrics.numbers()) metrics.push_back(entry.first);
+      for (const std::string& metric : limited_) append_unique(metrics, metric);
+      for (const std::string& metric : metrics) {
         const bool limited = std::ranges::find(limited_, metric) != limited_.end();
         const bool added = (adds_imbalance && metric == kImbalance) ||
                            (adds_demand && (metric == kDemandImbalance || metric == kPeakDemand));
@@ -288,34 +292,74 @@ class BaselineComparer {
     return metric_change(result_index, c.point, latency + "/never_fraction").value_or(c);
   }
 
-  /// Appends a LimitCheck for each point that exceeds the limit or is inconclusive.
+  /// Whether the error rate at a point rises from a usual one to over ten times that. No choice of
+  /// seed explains it.
+  bool has_new_outage(std::size_t result_index, const Selection& point) const {
+    const std::optional<Change> errors = metric_change(result_index, point, kErrorRate);
+    return errors && errors->before.value <= kUsualFailures &&
+           errors->after.value > 10 * kUsualFailures;
+  }
+
+  /// Whether the runs show on which side of the limit the change lies.
+  bool is_decided(const ChangeLimit& limit, std::size_t result_index, const Change& c,
+                  double alpha) const {
+    const Series x = metric_values_across_seeds(0, c.point, c.metric);
+    const Series y = metric_values_across_seeds(result_index, c.point, c.metric);
+    if (std::isinf(c.before.value) && std::isinf(c.after.value)) return false;
+    if (c.before.value == c.after.value && c.chance == 1) return true;
+    if (x.seeds == y.seeds && lacks_confidence_interval(x, y)) return true;
+    if (limit.is_exceeded_by(c) && has_new_outage(result_index, c.point)) return true;
+    return !may_be_due_to_seed(c.metric, x, y) && p_value(y, x, limit.times) <= alpha;
+  }
+
+  /// Whether a result has a value of the metric at a point. A run without requests has none.
+  bool is_measured(std::size_t result_index, const Selection& point,
+                   const std::string& metric) const {
+    const auto found = std::ranges::find(points_[result_index], point, &PointRuns::values);
+    return found != points_[result_index].end() && !found->measured_no_request() &&
+           !std::isnan(found->mean(metric));
+  }
+
+  /// Appends a LimitCheck for each point of the baseline, unless the runs show that it keeps the
+  /// limit, or the metric applies to it in neither result.
   void check_regression_threshold(const ChangeLimit& limit, std::size_t result_index,
                                   ComparedResult& compared) const {
-    const auto points = std::ranges::count(compared.changes, limit.metric, &Change::metric);
-    if (points == 0) {
+    using State = LimitCheck::State;
+    std::vector<Selection> measured;
+    const std::size_t earlier_checks = compared.limits.size();
+    for (const PointRuns& p : points_[0]) {
+      const bool before = is_measured(0, p.values, limit.metric);
+      const bool after = is_measured(result_index, p.values, limit.metric);
+      if (before && after) {
+        measured.push_back(p.values);
+      } else if (before || after || p.measured_no_request()) {
+        compared.limits.push_back(
+            {limit.text,
+             {.point = p.values, .metric = limit.metric, .before = {}, .after = {}},
+             before ? State::lacks_after : State::lacks_before});
+      }
+    }
+    if (measured.empty() && compared.limits.size() == earlier_checks) {
       std::vector<std::string> known;
       for (const auto& entry : results_[0].runs[0].metrics.numbers()) known.push_back(entry.first);
       throw UsageError(fmt::format("--fail-if {}: the results have no {} in common{}", limit.text,
                                    dotted_name(limit.metric),
                                    did_you_mean_path(limit.metric, known)));
     }
-    const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
-    for (Change& listed : compared.changes) {
-      if (listed.metric != limit.metric) continue;
-      Change c = error_change_if_latency_infinite(result_index, listed);
-      if (c.before.value == c.after.value && c.chance == 1) continue;
-      const Series x = metric_values_across_seeds(0, c.point, c.metric);
-      const Series y = metric_values_across_seeds(result_index, c.point, c.metric);
-      const double bound = limit.times * c.before.value;
-      const bool exceeded = limit.above ? c.after.value > bound : c.after.value < bound;
-      // Under one seed, a limit on runs without an interval applies to the exact values.
-      const bool decided =
-          !c.luck && (lacks_confidence_interval(x, y) || p_value(y, x, limit.times) <= alpha);
-      if (decided && !exceeded) continue;
+    for (const Selection& point : measured) {
+      const double alpha = kDefaultAlpha / static_cast<double>(measured.size());  // Bonferroni
+      const auto listed = std::ranges::find_if(compared.changes, [&](const Change& c) {
+        return c.metric == limit.metric && c.point == point;
+      });
+      Change c = error_change_if_latency_infinite(result_index, *listed);
+      const bool decided = is_decided(limit, result_index, c, alpha);
+      if (decided && !limit.is_exceeded_by(c)) continue;
       // The summary must not report "no significant difference" beside an exceeded limit.
-      if (decided) c.differs = listed.differs = true;
-      c.times = ratio_interval(y, x, kDefaultAlpha);
-      compared.limits.push_back({limit.text, std::move(c), !decided});
+      if (decided && !c.none()) c.differs = listed->differs = true;
+      c.times = ratio_interval(metric_values_across_seeds(result_index, point, c.metric),
+                               metric_values_across_seeds(0, point, c.metric), kDefaultAlpha);
+      compared.limits.push_back(
+          {limit.text, std::move(c), decided ? State::exceeded : State::needs_seeds});
     }
   }
 
@@ -404,21 +448,32 @@ class BaselineComparer {
 
 ChangeLimit parse_change_limit(const std::string& text) {
   const std::optional<MetricBound> parts = split_metric_bound(text);
-  const std::string bound{parts ? parts->bound : ""};
-  char* end = nullptr;
-  const double percent = std::strtod(bound.c_str(), &end);
-  if (!parts || parts->sign == '=' || std::string_view{end} != "%") {
+  std::string_view change = parts ? std::string_view{parts->bound} : "";
+  const double sign = change.starts_with('-') ? -1 : 1;
+  if (change.starts_with('+') || change.starts_with('-')) change.remove_prefix(1);
+  const std::optional<double> percent = leading_digits(change).empty() && !change.starts_with('.')
+                                            ? std::nullopt
+                                            : consume_double(change);
+  if (!percent || change != "%" || parts->sign == '=') {
     throw UsageError(fmt::format(
         "--fail-if {}: must be a metric, < or >, and a change, such as \"ops.get.p99 > +5%\"",
         text));
   }
   return {.text = text,
-          .metric = parts->metric == kFailedShare ? kFailedShare : metric_pointer(parts->metric),
-          .times = 1 + percent / 100,
+          .metric =
+              parts->metric == kFailedShare ? kFailedShare : resolve_metric_pointer(parts->metric),
+          .times = 1 + sign * *percent / 100,
           .above = parts->sign == '>'};
 }
 
-bool ComparedResult::fails() const { return !std::ranges::all_of(limits, &LimitCheck::needs_runs); }
+bool ChangeLimit::is_exceeded_by(const Change& change) const {
+  const double bound = times * change.before.value;
+  return above ? change.after.value > bound : change.after.value < bound;
+}
+
+bool ComparedResult::fails() const {
+  return std::ranges::count(limits, LimitCheck::State::exceeded, &LimitCheck::state) > 0;
+}
 
 std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& paths,
                                                const std::vector<ChangeLimit>& limits, bool force,

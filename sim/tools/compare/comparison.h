@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cmath>
+#include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <span>
 #include <string>
@@ -21,12 +22,16 @@ namespace shardsim {
 /// Ends an entry of ComparedResult::settings that differs only because of the release.
 inline constexpr const char* kChangedDefaultMark = " (the default changed with the version)";
 
+struct Change;
+
 /// A limit on the relative change of a metric: "ops.get.p99 > +5%".
 struct ChangeLimit {
   std::string text;
   std::string metric;
   double times{};  ///< the ratio of the means at the limit: 1.05 for +5%
   bool above{};    ///< ratios above `times` fail; otherwise those below it do
+
+  bool is_exceeded_by(const Change& change) const;
 };
 /// Parses a --fail-if expression. Throws UsageError if it is invalid.
 ChangeLimit parse_change_limit(const std::string& text);
@@ -56,9 +61,11 @@ struct Change {
 
 /// A --fail-if limit that a metric's change exceeds, or may exceed.
 struct LimitCheck {
+  /// All but `exceeded` are undecided. The last two mean that a result has no value.
+  enum class State : std::uint8_t { exceeded, needs_seeds, lacks_before, lacks_after };
   std::string text;
   Change change;
-  bool needs_runs;  ///< inconclusive: the limit is inside the confidence interval
+  State state;
 };
 
 /// A design that holds in a challenge in only one of two results.
@@ -81,7 +88,7 @@ struct ComparedResult {
   std::vector<ChangedVerdict> verdicts{};
   std::size_t unmatched_challenges{};  ///< points with a challenge that only one result has
 
-  bool fails() const;  ///< a limit is significantly exceeded
+  bool fails() const;  ///< the runs show that a limit is exceeded
 };
 
 /// Compares all results with the first one. Runs under the same seeds are paired, and surplus seeds

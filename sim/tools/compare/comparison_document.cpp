@@ -29,6 +29,10 @@ std::string compared_point_name(const Selection& point) {
   return design_name(point) + challenge_suffix(point);
 }
 
+std::string point_prefix(const Selection& point) {
+  return point.empty() ? "" : "[" + compared_point_name(point) + "] ";
+}
+
 /// A relative change with its confidence interval: "+12.0% (+8.1% to +16.2%)", or from a factor of
 /// 3 on "150x (141 to 158)". `csv` selects the stable CSV wording.
 std::string relative_change_text(const Change& c, bool csv = false) {
@@ -62,11 +66,20 @@ std::string format_change_line(const Change& change, const ComparedResult& compa
       append_unique(metrics, std::string{imbalance});
   }
   const std::string relative = relative_change_text(change);
+  return fmt::format("{}{} {} to {}{}", point_prefix(change.point), column_headings(metrics)[0],
+                     format_table_value(change.metric, change.before.value),
+                     format_table_value(change.metric, change.after.value),
+                     relative == "-" ? "" : ", " + relative);
+}
+
+/// A limit with the change that exceeds it or may exceed it, or with the value that is missing.
+std::string format_limit_line(const LimitCheck& limit, const ComparedResult& compared) {
+  const Change& change = limit.change;
+  if (limit.state == LimitCheck::State::exceeded || limit.state == LimitCheck::State::needs_seeds)
+    return limit.text + ": " + format_change_line(change, compared);
   return fmt::format(
-      "{}{} {} to {}{}", change.point.empty() ? "" : "[" + compared_point_name(change.point) + "] ",
-      column_headings(metrics)[0], format_table_value(change.metric, change.before.value),
-      format_table_value(change.metric, change.after.value),
-      relative == "-" ? "" : ", " + relative);
+      "{}: {}not measured in {}", limit.text, point_prefix(change.point),
+      limit.state == LimitCheck::State::lacks_before ? compared.before : compared.after);
 }
 
 /// Rates with their intervals would make the table too wide. The change has its own interval.
@@ -199,8 +212,7 @@ std::string metric_changes_summary(const ComparedResult& compared) {
 std::vector<std::string> comparison_summary(const ComparedResult& compared) {
   std::vector<std::string> lines;
   for (const ChangedVerdict& v : compared.verdicts) {
-    lines.push_back(fmt::format("{}{}{}",
-                                v.point.empty() ? "" : "[" + compared_point_name(v.point) + "] ",
+    lines.push_back(fmt::format("{}{}{}", point_prefix(v.point),
                                 v.holds ? "Now holds; before, " : "No longer holds: ", v.reason));
   }
   if (compared.unmatched_challenges > 0) {
@@ -241,9 +253,10 @@ Document result_vs_baseline_document(const ComparedResult& compared, bool is_onl
   doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .blank_line();
   for (const LimitCheck& limit : compared.limits) {
-    doc.summary(fmt::format("{}: {}: {}{}", limit.needs_runs ? "Inconclusive" : "Failed",
-                            limit.text, format_change_line(limit.change, compared),
-                            limit.needs_runs ? "; try more seeds (--seeds N)" : ""));
+    doc.summary(fmt::format(
+        "{}: {}{}", limit.state == LimitCheck::State::exceeded ? "Failed" : "Undecided",
+        format_limit_line(limit, compared),
+        limit.state == LimitCheck::State::needs_seeds ? "; try more seeds (--seeds N)" : ""));
   }
   doc.append(caveats_of_results(compared));
   for (const std::string& line : comparison_summary(compared)) doc.summary(line);
@@ -266,8 +279,8 @@ Json compared_result_json(const ComparedResult& compared) {
                               {"letters", {change.letter_before, change.letter_after}}});
   }
   for (const LimitCheck& limit : compared.limits) {
-    all[limit.needs_runs ? "undecided" : "broken"].push_back(
-        limit.text + ": " + format_change_line(limit.change, compared));
+    all[limit.state == LimitCheck::State::exceeded ? "broken" : "undecided"].push_back(
+        format_limit_line(limit, compared));
   }
   for (const ChangedVerdict& v : compared.verdicts) {
     all["changed_verdicts"].push_back(

@@ -209,19 +209,22 @@ std::string fitted_config_text(const FileProfile& facts, const SystemKind& syste
                                const FitChoices& choices, double rate) {
   const Duration run = choices.whole.value_or(fitted_run_length(rate));
   const FittedCluster cluster = cluster_for(system, choices);
+  // A replay that is over sooner ends with its file, and has no rows to spare for a warm-up.
+  const bool ends_with_file = choices.replay && !choices.whole && facts.times &&
+                              replay_speedup(facts, run) * facts.times->busiest.rate() < rate;
   SystemFit own = system_part_of_fit(facts, system, choices);
   if (own.sweep.is_null() && !system.tables.compare.empty())
     own.sweep = json_object({{"grid", parse_json(system.tables.compare, "fit")}});
-  return format_config(
-      json_object({{"name", json_string(std::filesystem::path{choices.config}.stem().string())},
-                   {"system", json_string(std::string{system.name})},
-                   {"duration", json_string(text_of(run))},
-                   {"warmup", json_string(text_of(choices.whole ? Duration{0} : run / 10))},
-                   {"product", cluster.product_setting()},
-                   {"cluster", cluster.cluster_section()},
-                   {std::string{system.name}, own.section},
-                   {"workload", fitted_workload(facts, system, own, choices, rate)},
-                   {"sweep", own.sweep}}));
+  return format_config(json_object(
+      {{"name", json_string(std::filesystem::path{choices.config}.stem().string())},
+       {"system", json_string(std::string{system.name})},
+       {"duration", ends_with_file ? JsonValue{} : json_string(text_of(run))},
+       {"warmup", json_string(text_of(choices.whole || ends_with_file ? Duration{0} : run / 10))},
+       {"product", cluster.product_setting()},
+       {"cluster", cluster.cluster_section()},
+       {std::string{system.name}, own.section},
+       {"workload", fitted_workload(facts, system, own, choices, rate)},
+       {"sweep", own.sweep}}));
 }
 
 /// Only what the file or the user has stated. Challenges need a constant rate, so it is the file's

@@ -315,6 +315,8 @@ class DesignRanker {
     flag(DesignFlag::baseline, [&](std::size_t d) {
       return !baseline.empty() && selection_matches_sweep_point(baseline, r_.points[d].values);
     });
+    flag(DesignFlag::no_requests,
+         [&](std::size_t d) { return r_.points[d].measured_no_request(); });
     flag(DesignFlag::breaks_limit, [&](std::size_t d) { return fails(d, DesignCheck::limit); });
     // If the product refuses calls under every plan, those with about the fewest still compete.
     constexpr double kRefusedShareMargin = 0.01;
@@ -561,7 +563,7 @@ class DesignRanker {
 }  // namespace
 
 std::string_view disqualification_label(DesignFlag flag) {
-  constexpr std::array<std::string_view, 11> kFlagTexts{"",
+  constexpr std::array<std::string_view, 12> kFlagTexts{"",
                                                         "no value",
                                                         "more errors",
                                                         "misses SLO",
@@ -571,7 +573,8 @@ std::string_view disqualification_label(DesignFlag flag) {
                                                         "loses data",
                                                         "fails challenge",
                                                         "operation fails",
-                                                        "overloaded"};
+                                                        "overloaded",
+                                                        "no requests"};
   return kFlagTexts[static_cast<std::size_t>(flag)];
 }
 

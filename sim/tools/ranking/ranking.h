@@ -68,7 +68,8 @@ enum class DesignFlag : std::uint8_t {
   loses_data,
   fails_challenge,
   operation_fails,
-  overloaded
+  overloaded,
+  no_requests
 };
 /// The label of a disqualification, such as "misses SLO"; empty for `none`.
 std::string_view disqualification_label(DesignFlag flag);

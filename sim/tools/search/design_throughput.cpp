@@ -54,6 +54,7 @@ void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::s
                         std::uint32_t seeds, ThroughputNeed need, RunRecord& record) {
   const Point& point = config.points[run];
   if (!record.metrics.find(kMaxThroughput) || point.closed_loop) return;  // as in a study
+  if (record.measured_no_request()) return;
   std::vector<double>& values = record.max_throughputs;
   record.max_throughput_skipped = skips_max_throughput(point, need);
   const bool chooses_metric = point.has_events && point.replication == 0 &&

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <span>
 #include <string>
 #include <string_view>
@@ -21,6 +22,9 @@ struct PointRuns {
   Series series(const std::string& metric_name) const;
   double mean(const std::string& metric_name) const {
     return mean_of(series(metric_name), 1).value;
+  }
+  bool measured_no_request() const {
+    return std::ranges::all_of(runs, &RunRecord::measured_no_request);
   }
 };
 

@@ -200,6 +200,8 @@ class RankingWriter {
     if (const Designs d = designs_disqualified_for(group, DesignFlag::no_value); !d.empty()) {
       add_line(fmt::format("No {}, so ranked last: {}", label_, format_design_list(d, label)));
     }
+    if (const Designs d = designs_disqualified_for(group, DesignFlag::no_requests); !d.empty())
+      add_line("No request measured, so not ranked: " + format_design_list(d, label));
     const auto fails = [&](std::size_t d) { return has_many_errors(d); };
     if (std::ranges::any_of(designs_disqualified_for(group, DesignFlag::none), fails))
       append_unique(out_.metrics, kErrorRate);
@@ -298,7 +300,8 @@ class RankingWriter {
     if (group.identical) return write_settings_without_effect(group);
     if (r_.are_all_flagged(group)) {
       const DesignFlag flag = r_.flags[group.order[0]];
-      if (!do_all_miss_slo(group) && flag != DesignFlag::no_value && flag != DesignFlag::baseline)
+      if (!do_all_miss_slo(group) && flag != DesignFlag::no_value &&
+          flag != DesignFlag::no_requests && flag != DesignFlag::baseline)
         add_line("No design passes; closest: " + describe_closest_design(group));
       return;
     }

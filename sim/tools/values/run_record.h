@@ -61,6 +61,7 @@ struct RunRecord {
   bool is_screened{};  ///< a short run stands for the cell; see make_short_run()
 
   bool has_metrics() const { return status == RunStatus::ok || status == RunStatus::not_saved; }
+  bool measured_no_request() const { return metrics.find(kOfferedRequests) == 0.0; }
 };
 
 }  // namespace shardsim

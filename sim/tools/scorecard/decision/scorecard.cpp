@@ -206,10 +206,11 @@ std::optional<std::size_t> Scorecard::simplest_for_weaker_challenges() const {
 ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
   if (run.status == RunStatus::not_run) return {};
   const ChallengeOutcome* outcome = run.metrics.challenge();
-  if (!run.has_metrics() || outcome == nullptr) {
+  if (!run.has_metrics() || outcome == nullptr || run.measured_no_request()) {
     return {.state = CellState::no_result,
             .brief_reason = "no result",
-            .reason = "its run has no result"};
+            .reason = run.measured_no_request() ? "its run measured no request"
+                                                : "its run has no result"};
   }
   const ChallengeVerdict& verdict = outcome->verdict;
   ScorecardCell cell{.state = verdict.holds()           ? CellState::holds
