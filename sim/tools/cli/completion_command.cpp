@@ -5,12 +5,17 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <map>
 #include <set>
 
 #include "sim/config/nearest.h"
+#include "sim/config/text.h"
 #include "sim/plugins/plugin_names.h"
+#include "sim/products/products.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/short_names.h"
+#include "sim/tools/help/explain_challenges.h"
 #include "sim/tools/help/settings.h"
 
 namespace shardsim {
@@ -29,7 +34,7 @@ _shardsim_paths() {{
   done <<<"$(compgen "$@" -- "${{cur//\\/}}")"
 }}
 _shardsim() {{
-  local cur prev options arguments
+  local cur prev options arguments words= assigned=
   cur="${{COMP_WORDS[COMP_CWORD]}}"
   prev="${{COMP_WORDS[COMP_CWORD-1]}}"
   COMPREPLY=()
@@ -37,18 +42,29 @@ _shardsim() {{
     COMPREPLY=($(compgen -W '{commands}--help --version' -- "$cur"))
     return
   fi
+  # bash splits "--set product=c" and "--format=c" at the equals sign.
+  if [ "$cur" = = ]; then
+    cur= assigned=1
+  elif [ "$prev" = = ]; then
+    prev="${{COMP_WORDS[COMP_CWORD-2]}}" assigned=1
+  fi
+  case "${{COMP_WORDS[1]}} $prev" in
+{values}  esac
+  if [ -n "$words" ] && [[ -n $assigned || $prev = -* ]]; then
+    COMPREPLY=($(compgen -W "$words" -- "$cur"))
+    return
+  fi
   case "$prev" in
     --set|--over)
+      [ "${{COMP_WORDS[1]}}" != partition ] || return 0
       COMPREPLY=($(compgen -S = -W '{keys}' -- "$cur"))
       type compopt >/dev/null 2>&1 && compopt -o nospace
       return ;;
-    --strategies) COMPREPLY=($(compgen -W 'all {strategies}' -- "$cur")); return ;;
-    --remove-order) COMPREPLY=($(compgen -W 'last first random' -- "$cur")); return ;;
-    --format) COMPREPLY=($(compgen -W 'markdown latex csv' -- "$cur")); return ;;
     {files}) _shardsim_paths -f; return ;;
     {folders}) _shardsim_paths -d; return ;;
     {others}) return ;;
   esac
+  [ -z "$assigned" ] || return 0
   case "${{COMP_WORDS[1]}}" in
 {cases}    *) return ;;
   esac
@@ -81,12 +97,63 @@ std::string positional_argument_completion_source(const CLI::App& command) {
   return "nothing";
 }
 
-std::set<std::string> shell_safe_scenario_names() {
-  std::set<std::string> names;
-  for (const BuiltInScenario& s : built_in_scenarios()) {
-    const auto plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
-    if (std::ranges::all_of(s.name, plain)) names.insert(s.name);
+/// The sorted words, without those that a shell would split or expand.
+std::string completion_words(const std::vector<std::string>& words) {
+  std::set<std::string> plain;
+  for (const std::string& word : words) {
+    const auto is_plain = [](unsigned char c) {
+      return std::isalnum(c) != 0 ||
+             std::string_view{"_-./#"}.find(static_cast<char>(c)) != std::string_view::npos;
+    };
+    if (!word.empty() && std::ranges::all_of(word, is_plain)) plain.insert(word);
   }
+  return fmt::format("{}", fmt::join(plain, " "));
+}
+
+/// The words that CLI::IsMember allows, which it lists as in "WORD:{csv,latex}"; otherwise none.
+std::vector<std::string> words_of_option(const CLI::Option& option) {
+  const std::string type = option.get_type_name();
+  const std::size_t open = type.find(":{");
+  if (open == std::string::npos) return {};
+  return split_at_each(type.substr(open + 2, type.find('}') - open - 2), ',');
+}
+
+/// The branches that complete the value of an option or a setting. They match "COMMAND WORD", where
+/// WORD precedes the value.
+std::string value_completion_cases(const CLI::App& program, const Registries& registries) {
+  std::map<std::string, std::vector<std::string>> values;  // by pattern
+  for (const CLI::App* command : program.get_subcommands({})) {
+    for (const CLI::Option* o : command->get_options())
+      values[fmt::format("'{} {}'", command->get_name(), o->get_name())] = words_of_option(*o);
+  }
+  for (const FieldRow& row : setting_rows(registries)) {
+    std::vector<std::string> names{dotted_setting_name(row.pointer)};
+    for (const ShortSettingName& entry : short_setting_names()) {
+      if (entry.setting == row.pointer) names.emplace_back(entry.name);
+    }
+    for (const std::string& name : names) {
+      for (const auto& [value, meaning] : row.options) values["*' " + name + "'"].push_back(value);
+    }
+  }
+  values["'fit --product'"] = values["*' product'"];
+  for (const SystemKind* system : registries.systems)
+    values["'fit --system'"].emplace_back(system->name);
+  (values["'partition --strategies'"] = strategy_names(PluginKind::placement, registries))
+      .emplace_back("all");
+  values["'partition --remove-order'"] = {"last", "first", "random"};
+  std::string cases;
+  for (const auto& [pattern, words] : values) {
+    if (words.empty()) continue;
+    cases += fmt::format("    {}) words='{}' ;;\n", pattern, completion_words(words));
+  }
+  return cases;
+}
+
+/// The names that --set and --over take.
+std::vector<std::string> assignable_names(const Registries& registries) {
+  std::vector<std::string> names = setting_names(registries);
+  for (const ShortSettingName& entry : short_setting_names()) names.emplace_back(entry.name);
+  std::ranges::move(built_in_strength_names(registries), std::back_inserter(names));
   return names;
 }
 
@@ -119,20 +186,24 @@ std::string completion_script(const std::string& shell, const CLI::App& program,
     cases += fmt::format("    {}) options='{}'; arguments={} ;;\n", command->get_name(),
                          fmt::join(options, " "), positional_argument_completion_source(*command));
   }
-  const auto join = [](const auto& words, const char* separator = " ") {
-    const std::set<std::string> sorted{words.begin(), words.end()};
-    return fmt::format("{}", fmt::join(sorted, separator));
-  };
+  std::vector<std::string> scenarios;
+  for (const BuiltInScenario& s : built_in_scenarios()) scenarios.push_back(s.name);
+  const std::vector<std::string> assignable = assignable_names(registries);
+  std::vector<std::string> explained = component_and_setting_names(registries);
+  explained.insert(explained.end(), assignable.begin(), assignable.end());
+  for (const DatabaseProduct& product : database_products()) explained.emplace_back(product.name);
   const std::string title =
       "# Completion of shardsim: source <(shardsim completion " + shell + ")\n";
-  const std::string body = fmt::format(
-      fmt::runtime(kCompletionScript), fmt::arg("commands", commands), fmt::arg("cases", cases),
-      fmt::arg("paths", zsh ? "default" : "filenames"), fmt::arg("files", join(files, "|")),
-      fmt::arg("folders", join(folders, "|")), fmt::arg("others", join(others, "|")),
-      fmt::arg("keys", join(setting_names(registries))),
-      fmt::arg("strategies", join(strategy_names(PluginKind::placement, registries))),
-      fmt::arg("configs", join(shell_safe_scenario_names())),
-      fmt::arg("explained", join(component_and_setting_names(registries))));
+  const std::string body =
+      fmt::format(fmt::runtime(kCompletionScript), fmt::arg("commands", commands),
+                  fmt::arg("cases", cases), fmt::arg("paths", zsh ? "default" : "filenames"),
+                  fmt::arg("files", fmt::to_string(fmt::join(files, "|"))),
+                  fmt::arg("folders", fmt::to_string(fmt::join(folders, "|"))),
+                  fmt::arg("others", fmt::to_string(fmt::join(others, "|"))),
+                  fmt::arg("values", value_completion_cases(program, registries)),
+                  fmt::arg("keys", completion_words(assignable)),
+                  fmt::arg("configs", completion_words(scenarios)),
+                  fmt::arg("explained", completion_words(explained)));
   if (!zsh) return title + body;
   // With #compdef, zsh autoloads the script at the first completion, which the last line answers.
   return "#compdef shardsim\n" + title + "autoload -U +X bashcompinit && bashcompinit\n" + body +

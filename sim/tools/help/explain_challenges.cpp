@@ -129,6 +129,20 @@ Document problem_overview(const SystemKind& system) {
       .heading("All operations, settings and metrics");
 }
 
+std::vector<std::string> built_in_strength_names(const Registries& registries) {
+  std::vector<std::string> names;
+  for (const SystemKind* system : registries.systems) {
+    const JsonValue problem = built_in_problem_of(*system);
+    const JsonValue* challenges = problem.find("challenges");
+    if (challenges == nullptr) continue;
+    for (const auto& [name, challenge] : challenges->members) {
+      if (const JsonValue* strength = value_at(challenge, "/strength/name"))
+        append_unique(names, strength->text);
+    }
+  }
+  return names;
+}
+
 std::string describe_problem_of(const SystemKind& system) {
   const JsonValue problem = built_in_problem_of(system);
   if (problem.find("designs") == nullptr || problem.find("challenges") == nullptr) return {};

@@ -17,4 +17,7 @@ std::string describe_problem_of(const SystemKind& system);
 /// One screen with the designs, challenges and everyday settings of its problem; may be empty.
 Document problem_overview(const SystemKind& system);
 
+/// The strengths of all built-in challenges, such as "hot_reads".
+std::vector<std::string> built_in_strength_names(const Registries& registries);
+
 }  // namespace shardsim

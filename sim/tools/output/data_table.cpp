@@ -4,14 +4,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
-#include <initializer_list>
 #include <nlohmann/json.hpp>
 #include <span>
 
 #include "sim/config/quantities.h"
 #include "sim/records/csv_text.h"
 #include "sim/tools/output/common_unit.h"
+#include "sim/tools/output/latex_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
 #include "sim/tools/output/terminal.h"
@@ -126,55 +127,23 @@ std::string upper_bound_text(const NumberCell& cell) {
 
 // The Markdown, LaTeX and CSV renderers write every row and column in full.
 
-/// Replaces special characters in a text, such as "|" in Markdown. `rules` has the replacement for
-/// each.
-std::string escape_characters(
-    std::string_view text,
-    std::initializer_list<std::pair<std::string_view, std::string_view>> rules) {
+bool is_letter_or_digit(const std::string& text, std::size_t at) {
+  return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+}
+
+/// An underscore within a word is no markup, and stays readable.
+std::string markdown_escaped(const std::string& text) {
   std::string out;
-  while (!text.empty()) {
-    const auto rule =
-        std::ranges::find_if(rules, [&](auto& r) { return text.starts_with(r.first); });
-    out += rule == rules.end() ? text.substr(0, 1) : rule->second;
-    text.remove_prefix(rule == rules.end() ? 1 : rule->first.size());
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    const bool is_markup =
+        c == '_'   ? i == 0 || !is_letter_or_digit(text, i - 1) || !is_letter_or_digit(text, i + 1)
+        : c == '~' ? std::ranges::count(text, '~') > 1
+                   : std::string_view{"\\|<&`*[$"}.find(c) != std::string_view::npos;
+    if (is_markup) out += '\\';
+    out += c == '\n' ? ' ' : c;
   }
   return out;
-}
-
-std::string markdown_escaped(const std::string& text) {
-  return escape_characters(text, {{"\\", "\\\\"},
-                                  {"|", "\\|"},
-                                  {"<", "\\<"},
-                                  {"&", "\\&"},
-                                  {"`", "\\`"},
-                                  {"*", "\\*"},
-                                  {"[", "\\["},
-                                  {"~~", "\\~\\~"},
-                                  {" _", " \\_"},
-                                  {"\n", " "}});
-}
-
-std::string latex_escaped(const std::string& text) {
-  return escape_characters(text, {{"\\", "\\textbackslash{}"},
-                                  {"{", "\\{"},
-                                  {"}", "\\}"},
-                                  {"_", "\\_"},
-                                  {"%", "\\%"},
-                                  {"&", "\\&"},
-                                  {"#", "\\#"},
-                                  {"$", "\\$"},
-                                  {"^", "\\textasciicircum{}"},
-                                  {"<", "\\textless{}"},
-                                  {">", "\\textgreater{}"},
-                                  {"~", "\\textasciitilde{}"},
-                                  {"|", "\\textbar{}"},
-                                  {"`", "\\textasciigrave{}"},
-                                  {"--", "-{}-{}"},  // otherwise they become one dash
-                                  {"±", "$\\pm$"},
-                                  {"×", "$\\times$"},
-                                  {"µ", "$\\mu$"},
-                                  {"[", "{[}"},  // otherwise an argument of the previous row's end
-                                  {"\n", " "}});
 }
 
 std::string csv_escaped(const std::string& text) { return format_csv_cell(text); }
