@@ -71,7 +71,7 @@ def test_removed_spellings_arrive_as_the_current_ones() -> None:
 
 def test_points_from_an_older_summary_equal_those_of_points_csv() -> None:
     shutil.copytree(LATEST / "sweep", "sweep", ignore=shutil.ignore_patterns("points.csv"))
-    columns = ["runs", "ops.get.completed.mean"] + [f"ops.get.latency_us.p99.{part}" for part in ("mean", "low", "high")]
+    columns = ["runs", "ops.get.completed.mean"] + [f"ops.get.latency_us.p99.{x}" for x in ("mean", "low", "high")]
     expected = shardsim.load(LATEST / "sweep").points[columns]
     numpy.testing.assert_allclose(shardsim.load("sweep").points[columns], expected, rtol=1e-5)
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <numeric>
 #include <optional>
 #include <string>
@@ -222,7 +223,7 @@ Json points_table_from_summary(const Json& summary) {
 
 }  // namespace
 
-void migrate_from_format_2(StoredFile& file) {
+void migrate_from_format_2(const StoredFile& file) {
   const std::filesystem::path folder = file.path.parent_path();
   switch (file.kind) {
     case StoredFile::Kind::result:

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <span>
 #include <utility>
@@ -39,7 +40,7 @@ std::optional<StoredFile::Kind> kind_of_stored_json(std::string_view text) {
   return {};
 }
 
-void apply_migration_steps(StoredFile& file, int format) try {
+void apply_migration_steps(const StoredFile& file, int format) try {
   for (const auto step :
        std::span{kMigrationSteps}.subspan(static_cast<std::size_t>(format - kFirstFormat)))
     step(file);
@@ -127,9 +128,9 @@ std::string migrate(std::string text, const std::filesystem::path& path) {
     text = pretty_json_text(parse_json(text, path.string()));
     before = Json::parse(text, nullptr, false);
   }
-  StoredFile file{*kind, path, before};
-  apply_migration_steps(file, format);
-  return migrated_json_text(text, before, std::move(file.json));
+  Json after = before;
+  apply_migration_steps({*kind, path, after}, format);
+  return migrated_json_text(text, before, std::move(after));
 }
 
 std::string read_stored_json(const std::filesystem::path& file) {
@@ -142,11 +143,11 @@ std::string read_stored_table(const std::filesystem::path& file) {
   if (format == kStoredFormat) return read_entire_file(file);
   std::error_code unknown;
   const std::string stored = std::filesystem::exists(file, unknown) ? read_entire_file(file) : "";
-  StoredFile table{StoredFile::Kind::table, file, rows_of_stored_table(stored)};
-  apply_migration_steps(table, format);
-  if (table.json.empty()) return read_entire_file(file);  // throws if it is missing
+  Json rows = rows_of_stored_table(stored);
+  apply_migration_steps({StoredFile::Kind::table, file, rows}, format);
+  if (rows.empty()) return read_entire_file(file);  // throws if it is missing
   std::string text;
-  for (const Json& row : table.json)
+  for (const Json& row : rows)
     text += fmt::format("{}\n", fmt::join(row.get<std::vector<std::string>>(), ","));
   return text;
 }

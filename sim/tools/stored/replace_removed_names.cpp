@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -113,7 +114,7 @@ void replace_names_in_table(Json& rows) {
 
 }  // namespace
 
-void replace_removed_names(StoredFile& file) {
+void replace_removed_names(const StoredFile& file) {
   Json& json = file.json;
   if (file.kind == StoredFile::Kind::table) return replace_names_in_table(json);
   for (const auto& member : json.items()) {

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 
 // The steps of migrate(). Each changes a file of one format into the next format, and derives what
 // it can. A value that an older release did not measure stays absent.
@@ -15,12 +15,12 @@ struct StoredFile {
   std::filesystem::path path{};
   /// A table is a list of rows, each a list of cells as they are written, with any quotes. It has
   /// no rows if the file is missing.
-  nlohmann::ordered_json json{};
+  nlohmann::ordered_json& json;
 };
 
 /// Replaces the names in sim/config/removed_names.h with their successors.
-void replace_removed_names(StoredFile& file);
+void replace_removed_names(const StoredFile& file);
 
-void migrate_from_format_2(StoredFile& file);
+void migrate_from_format_2(const StoredFile& file);
 
 }  // namespace shardsim
