@@ -34,10 +34,9 @@ install(DIRECTORY build/report DESTINATION ${CMAKE_INSTALL_DATADIR}/shardsim OPT
 
 # The licenses of shardsim and of the libraries that are compiled into it.
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
-foreach(library libboost-dev libcli11-dev libpg-query-dev librandom123-dev libwebsocketpp-dev nlohmann-json3-dev)
-  install(FILES /usr/share/doc/${library}/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR}
-          RENAME copyright.${library} OPTIONAL)
-endforeach()
+install(CODE "execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/cmake/write_notices\" command
+              OUTPUT_FILE \"${PROJECT_BINARY_DIR}/notices.txt\" COMMAND_ERROR_IS_FATAL ANY)")
+install(FILES ${PROJECT_BINARY_DIR}/notices.txt DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 if(TARGET shardsim_cli)
   install(TARGETS shardsim_cli)

@@ -38,3 +38,6 @@ target_link_libraries(shardsim_standalone PRIVATE shardsim_flags $<TARGET_FILE:s
 target_link_options(shardsim_standalone PRIVATE -static -s)
 set_target_properties(shardsim_standalone PROPERTIES OUTPUT_NAME shardsim CXX_EXTENSIONS OFF
                                                      RUNTIME_OUTPUT_DIRECTORY standalone)
+# The licenses of its libraries ask that this file be passed on with it.
+add_custom_command(TARGET shardsim_standalone POST_BUILD
+                   COMMAND ${PROJECT_SOURCE_DIR}/cmake/write_notices command > standalone/notices.txt VERBATIM)

@@ -32,10 +32,10 @@ class BinaryHook(BuildHookInterface):
         if not (binary.is_file() and os.access(binary, os.X_OK)):
             raise SystemExit(f"shardsim: {binary} is not an executable file")
         build_data["force_include"][str(binary)] = "shardsim/bin/shardsim"
-        # The binary contains PostgreSQL's parser, whose license requires its notice.
-        notice = Path("/usr/share/doc/libpg-query-dev/copyright")
-        if notice.is_file():
-            build_data["force_include"][str(notice)] = "shardsim/bin/copyright.libpg-query-dev"
+        notices = Path(self.root, "build/notices.txt")
+        notices.parent.mkdir(exist_ok=True)
+        notices.write_bytes(subprocess.check_output([Path(self.root, "cmake/write_notices"), "command"]))
+        build_data["force_include"][str(notices)] = "shardsim/bin/notices.txt"
         build_data["pure_python"] = False
         # The binary does not link Python, so one wheel serves all Python versions.
         build_data["tag"] = "py3-none-" + sysconfig.get_platform().replace("-", "_").replace(".", "_")

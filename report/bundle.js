@@ -47,9 +47,13 @@ const figures = await bundled('src/files.js', {
 const script = await bundled('src/page.js', { target: 'es2021', format: 'iife' });
 const style = await bundled('src/page.css', {});
 const page = await readFile('src/page.html', 'utf8');
-await write('licences.txt', await licences());
+const notices = await licences();
+await write('licences.txt', notices);
 await write('figures.mjs', figures);
 await write(
   'page.html',
-  page.replace('{{style}}', () => style).replace('{{script}}', () => script),
+  page
+    .replace('{{notices}}', () => notices.replaceAll(/--!?>/g, '- >'))
+    .replace('{{style}}', () => style)
+    .replace('{{script}}', () => script),
 );

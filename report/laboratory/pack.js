@@ -1,7 +1,9 @@
 // Packs the module for the page: node pack.js MODULE FILE
 // The file is JSON with the compressed module and the results that the laboratory opens on, which a browser without
-// WebAssembly shows too.
+// WebAssembly shows too, and the notices of the module's libraries.
+import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { first, runsOf } from '../src/laboratory_settings.js';
 import { startModule } from '../src/laboratory_module.js';
@@ -17,5 +19,6 @@ const laboratory = {
   problems,
   opening: openingCells(problems).map((cell) => ({ cell, plan: module.planCell(cell), result: module.runCell(cell) })),
   packed: gzipSync(bytes, { level: 9 }).toString('base64'),
+  notices: execFileSync(fileURLToPath(new URL('../../cmake/write_notices', import.meta.url)), ['laboratory'], { encoding: 'utf8' }),
 };
 await writeFile(to, JSON.stringify(laboratory).replaceAll('<', '\\u003c'));
