@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <map>
 #include <utility>
@@ -14,39 +13,11 @@
 #include "sim/engine/error.h"
 #include "sim/records/file_read.h"
 #include "sim/records/line_reader.h"
+#include "sim/records/tool_reports.h"
 
 namespace shardsim {
 
 namespace {
-
-/// A listing of nodes that users mistake for a shard list. Some have columns such as "Host ID" or
-/// "shards", which would pass for shard names.
-struct NodeListFormat {
-  std::array<std::string_view, 2> header_words;  ///< one line has both
-  const char* command;
-  const char* instead;
-  const char* lacks{"which lists nodes, but not their shards"};
-};
-
-const NodeListFormat* find_node_list_format(std::string_view line) {
-  constexpr const char* kRing = "`nodetool describering KEYSPACE`";
-  constexpr const char* kNoReplicas = "which does not say which nodes share a token range";
-  static constexpr std::array kFormats{
-      NodeListFormat{{"Address", "Host ID"}, "`nodetool status`", kRing, kNoReplicas},
-      NodeListFormat{{"Address", "Owns"}, "`nodetool ring`", kRing, kNoReplicas},
-      NodeListFormat{{"shards", "disk."}, "_cat/allocation", "_cat/shards?v"},
-      NodeListFormat{{"heap.percent", "name"}, "_cat/nodes", "_cat/shards?v"},
-      NodeListFormat{{"address", "is_live"}, "`cockroach node status`", "SHOW RANGES WITH DETAILS"},
-      NodeListFormat{{"1) 1) (integer)", ""},
-                     "CLUSTER SLOTS",
-                     "CLUSTER NODES or CLUSTER SHARDS",
-                     "which omits the nodes without slots"}};
-  const auto found = std::ranges::find_if(kFormats, [&](const NodeListFormat& format) {
-    return std::ranges::all_of(format.header_words,
-                               [&](std::string_view word) { return line.find(word) != line.npos; });
-  });
-  return found == kFormats.end() ? nullptr : &*found;
-}
 
 /// "3 shards with 2 replicas, 1 shard with 1 replica".
 std::string describe_replica_counts(const ShardList& list) {
@@ -78,22 +49,19 @@ ShardList read_shard_list(const std::string& path, const std::string& display_na
   LineReader lines{path, display_name, TextReader::Json::as_text};
   bool mentions_slots = false;
   ShardList (*parse_tool_output)(LineReader&, const std::string&) = nullptr;
-  const NodeListFormat* node_list = nullptr;
+  const ToolReport* report = nullptr;
   // Prompts, warnings and the output of other tools may precede the lines that identify these
   // formats.
   for (TextLine line; parse_tool_output == nullptr && lines.next(line);) {
     mentions_slots |= line.text().find("slots") != std::string_view::npos;
-    if (node_list == nullptr) node_list = find_node_list_format(line.text());
+    if (report == nullptr) report = find_tool_report(line.text());
     if (is_kafka_tools_line(line.text())) parse_tool_output = &parse_kafka_tools;
     if (is_cassandra_ring_line(line.text())) parse_tool_output = &parse_cassandra_ring;
     if (is_redis_cluster_nodes_line(line.text())) parse_tool_output = &parse_redis_cluster_nodes;
   }
   lines.rewind();
   if (parse_tool_output != nullptr) return parse_tool_output(lines, display_name);
-  if (node_list != nullptr) {
-    throw UsageError(fmt::format("{}: is the output of {}, {}; use the output of {}", display_name,
-                                 node_list->command, node_list->lacks, node_list->instead));
-  }
+  if (report != nullptr) throw UsageError(fmt::format("{}: {}", display_name, report->refusal()));
   if (mentions_slots && is_redis_cluster_shards(lines)) {
     return parse_redis_cluster_shards(lines, display_name);
   }

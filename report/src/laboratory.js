@@ -51,12 +51,12 @@ function sliderOf(setting, choice, changed) {
 
 const longest = 100000; // letters of a list that a text box shows without delay
 
-/** A box for the reader's own keys. `take` gets their text, which is empty if there are none. */
+/** A box for the reader's own keys. `take` gets their text, which is empty if there are none, and the bytes of a file. */
 function keysBox(take) {
   const said = element('p', { className: 'source', role: 'status' });
-  const takeText = (text) => {
+  const takeText = (text, bytes) => {
     const lines = text.replace(/^\ufeff/, '');
-    take(lines);
+    take(lines, bytes);
     if (lines.length <= longest) {
       box.value = lines;
       said.textContent = '';
@@ -82,7 +82,7 @@ function keysBox(take) {
   const file = element('input', {
     type: 'file',
     ariaLabel: 'A file of keys',
-    onchange: async () => file.files[0] && takeText(await file.files[0].text()),
+    onchange: async () => file.files[0] && takeText(await file.files[0].text(), new Uint8Array(await file.files[0].arrayBuffer())),
   });
   const empty = element('button', {
     type: 'button',
@@ -100,7 +100,7 @@ function keysBox(take) {
     element(
       'p',
       { className: 'source' },
-      'One key per line, repeated for each request; or each key once, with its request count after a tab or comma. Your keys never leave this page.',
+      'One key per line, repeated for each request; or each key once, with its request count after a tab or comma; or a table whose header names a column “key”. Your keys never leave this page.',
     ),
     box,
     element('div', {}, file, empty),
@@ -115,7 +115,11 @@ function keysOf(count, read) {
 }
 
 /** The module's complaint without the names that settings have in files. */
-const inWords = (error) => error.replaceAll(/^settings:\d+: \/\w+: | \(\.?\/\w+\)/gm, '');
+const inWords = (error) =>
+  error
+    .replaceAll(/^settings:\d+: \/\w+: | \(\.?\/\w+\)/gm, '')
+    .replace(/^-:(\d+):/, '-: line $1:')
+    .replace(/^-:/, 'Your input:');
 
 /** Round ends for the axis of shares. It changes only when no slider moves. */
 const ends = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, 0.5, 0.7, 1];
@@ -246,6 +250,7 @@ function laboratory({ strategies, answers: firstAnswers, packed }, heading, star
     workerOf(packed, ({ answers: texts, read, error }) => {
       clearTimeout(slow);
       awaited = false;
+      picture.hidden = Boolean(error) && asked.own_keys; // it shows other keys
       if (error) return say(inWords(error), true);
       answers = texts.map((text) => JSON.parse(text));
       shown = asked;
@@ -304,9 +309,9 @@ function laboratory({ strategies, answers: firstAnswers, packed }, heading, star
     'fieldset',
     { disabled: !works },
     element('div', { className: 'sliders' }, common.map((c) => c.made)),
-    keysBox((text) => {
+    keysBox((text, bytes = new TextEncoder().encode(text)) => {
       choice.own_keys = text.trim() !== '';
-      worker.takeKeys(new TextEncoder().encode(text));
+      worker.takeKeys(bytes);
       changed(false);
     }),
   );

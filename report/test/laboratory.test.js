@@ -70,6 +70,20 @@ test('people’s own keys are read alike, with weights and without', () => {
   assert.match(module.howRead(), /^one key per line, 2 lines, 2 keys; the lines have 2 columns/);
 });
 
+test('input that is no list of keys is refused at its line, without the command’s options', () => {
+  for (const [text, line] of [
+    ['alice,900\nbob,50\ncarol\ndave\nerin\n', 3],
+    ['alice\t900\nbob\t50\ncarol\ndave\t3\nerin\t2\n', 3],
+    ['The cluster was slow on Monday.\nNobody knew why.\nPlease look.\n', 1],
+  ]) {
+    module.takeKeys(new TextEncoder().encode(text));
+    assert.throws(
+      () => module.run({ key_file: '-' }),
+      ({ message }) => message.includes(`line ${line}`) && !message.includes('--'),
+    );
+  }
+});
+
 test('a setting that can’t be is refused in the words of the command', () => {
   assert.throws(() => module.run({ nodes: 2, replicas: 3 }), /3 replicas on distinct nodes need as many nodes/);
 });

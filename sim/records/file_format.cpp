@@ -7,14 +7,17 @@
 #include <utility>
 
 #include "sim/config/parse_double.h"
+#include "sim/config/text.h"
 #include "sim/engine/error.h"
 #include "sim/records/cache_trace.h"
 #include "sim/records/column_roles.h"
 #include "sim/records/edge_reader.h"
+#include "sim/records/input_file.h"
 #include "sim/records/line_sample.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/row_numbers.h"
 #include "sim/records/table_reader.h"
+#include "sim/records/tool_reports.h"
 #include "sim/records/web_log.h"
 #include "sim/records/ycsb_properties.h"
 
@@ -26,6 +29,8 @@ constexpr ColumnRole kKnownKeyNames{
     .names = "key id email user username customer tenant account device url path host ip name",
     .parts = "key id email url",
     .identifier = true};
+
+constexpr const char* kWholeLinesAdvice = "; --key line reads each line as a key";
 
 /// Whether a single column has a name such as email, or one such as order_id above values that are
 /// not words.
@@ -40,14 +45,19 @@ bool has_single_column_header(const TablePreview& preview) {
                              std::ranges::none_of(keys.values, is_word)));
 }
 
-/// Whether at least a third of the first row's cells are prose or code rather than names: they have
-/// more than five words, an equals sign or an unmatched parenthesis.
+/// Whether a cell of the first row is prose, code or a quantity rather than a name: it has more
+/// than five words, an equals sign or an unmatched parenthesis, or a number before a word.
+bool has_prose_for_name(const ColumnPreview& column) {
+  const std::string& name = column.name;
+  const auto count = [&](char character) { return std::ranges::count(name, character); };
+  const auto words = split_at_any_of<std::string_view>(name, " ");
+  return count(' ') > 4 || count('=') > 0 || count('(') != count(')') ||
+         (!words.empty() && std::any_of(words.begin(), words.end() - 1, is_all_digits));
+}
+
 bool first_row_is_prose(const TablePreview& preview) {
-  const auto is_prose = [](const ColumnPreview& c) {
-    const auto count = [&](char character) { return std::ranges::count(c.name, character); };
-    return count(' ') > 4 || count('=') > 0 || count('(') != count(')');
-  };
-  return 3 * std::ranges::count_if(preview.columns, is_prose) >= std::ssize(preview.columns);
+  return 3 * std::ranges::count_if(preview.columns, has_prose_for_name) >=
+         std::ssize(preview.columns);
 }
 
 bool name_recurs_as_value(const ColumnPreview& column) {
@@ -76,6 +86,7 @@ class FileClassifier {
 
   FileReading classify() && {
     reading_.format = choose_format();
+    if (reading_.format == FileFormat::undecided) refuse_tool_report();
     if (!reading_.ambiguity.empty()) reading_.ambiguity.insert(0, lines_.name() + ": ");
     return std::move(reading_);
   }
@@ -103,9 +114,8 @@ class FileClassifier {
       return *format;
     }
     if (is_ycsb_workload(lines_)) {
-      throw UsageError(fmt::format(
-          "{0}: is a YCSB workload file, not a list of keys; `shardsim fit {0}` writes its config",
-          lines_.name()));
+      throw UsageError(lines_.name() + ": is a YCSB workload file, not a list of keys" +
+                       advice_to_fit(lines_.name()));
     }
     if (detect_redis_reply()) return FileFormat::key_list;
     if (is_twitter_cache_trace(preview())) return choose_cache_trace();
@@ -117,6 +127,16 @@ class FileClassifier {
     reading_.list.header_line = preview().line;
     reading_.last_banner_line = preview().line - 1;
     return FileFormat::key_list;
+  }
+
+  /// Names the tool that wrote a file which has no reading, if that tool is known.
+  void refuse_tool_report() const {
+    for (const KeyListLine& line : sample_key_list(lines_)) {
+      const ToolReport* report = find_tool_report(line.text);
+      if (report == nullptr) continue;
+      throw UsageError(fmt::format("{}: {} as {}{}", lines_.name(), report->refusal(),
+                                   report->read_as, command_advice(kWholeLinesAdvice)));
+    }
   }
 
   std::optional<FileFormat> declared_format() const {
@@ -197,7 +217,7 @@ class FileClassifier {
     if (preview().header) return true;
     // All cells are text, so only the words of the first row can tell.
     const auto is_known = [&](const ColumnPreview& c) {
-      return !name_recurs_as_value(c) &&
+      return !name_recurs_as_value(c) && !has_prose_for_name(c) &&
              (rank_name_for_role(c.name, {.names = kKnownKeyNames.names, .identifier = true}) ||
               rank_name_for_role(c.name,
                                  {.names = "time timestamp date op operation command follower",
@@ -218,9 +238,8 @@ class FileClassifier {
         columns()[1].name.find_first_of("#?0123456789") == std::string::npos)
       return;
     reading_.ambiguity = fmt::format(
-        "line {} is read as the header, but may be a key without a valid weight. Fix the "
-        "weight, or confirm the header with --key NAME",
-        preview().line);
+        "line {} is read as the header, but may be a key without a valid weight. Fix the weight{}",
+        preview().line, command_advice(", or confirm the header with --key NAME"));
   }
 
   bool columns_share_a_value() const {
@@ -251,18 +270,34 @@ class FileClassifier {
                                 : choose_for_weighted_keys(*weighted, is_aligned);
     }
     if (may_be_graph() && !expects(Contents::keys)) return FileFormat::edge_list;
-    if (has_columns()) {
-      return ask_for_columns("each whole line is read as a key",
-                             preview().separator != '\t' && !has_log_times(columns()[0]));
+    return choose_for_unweighted_lines(sample);
+  }
+
+  FileFormat choose_for_unweighted_lines(const std::vector<KeyListLine>& sample) {
+    if (const KeyListLine* line = find_line_without_count(sample)) {
+      return refuse_at(*line, "has no count, unlike other lines. Give every key a count, or none");
     }
-    const auto words = std::ranges::count_if(
-        sample, [](const KeyListLine& line) { return line.text.find(' ') == std::string::npos; });
-    if (expects(Contents::keys) ||
-        (10 * words >= 9 * std::ssize(sample) && !columns().empty() && !columns()[0].dates))
-      return FileFormat::key_list;
+    const KeyListLine* text = find_text_line(sample);
+    if (has_columns()) {
+      return ask_for_columns("each whole line is read as a key", text == nullptr &&
+                                                                     preview().separator != '\t' &&
+                                                                     !has_log_times(columns()[0]));
+    }
+    // Dates alone are the times of a log without keys, unless they are declared as keys.
+    if (!expects(Contents::keys) && !sample.empty() && !columns().empty() &&
+        columns()[0].has_dates())
+      text = sample.data();
+    if (text == nullptr) return FileFormat::key_list;
+    return refuse_at(*text,
+                     "does not look like a key, and the first line is not a header, so the format "
+                     "is not recognized. Add a header with the column names, such as key, "
+                     "time,customer or key,requests");
+  }
+
+  FileFormat refuse_at(const KeyListLine& line, std::string_view cause) {
     reading_.ambiguity =
-        "the first line is not a header, and the format is not recognized. Add a header with the "
-        "column names, such as time,customer or key,requests; --key line reads each line as a key";
+        fmt::format(R"(line {} ("{}") {}{})", line.number, field_excerpt(line.text), cause,
+                    command_advice(kWholeLinesAdvice));
     return FileFormat::undecided;
   }
 
@@ -272,9 +307,10 @@ class FileClassifier {
     const bool is_list = is_plausible && expects(Contents::keys);
     reading_.ambiguity = fmt::format(
         "the lines have {0} columns, but the first line is not a header{1}{2}. Add a header, such "
-        "as time,customer or key,requests, or choose: --key N (/lab/key_column) for the keys in "
-        "column N, with --weight N for their counts; --key line for whole lines",
-        columns().size(), is_list ? ", so " : "", is_list ? list_reading : "");
+        "as time,customer or key,requests{3}",
+        columns().size(), is_list ? ", so " : "", is_list ? list_reading : "",
+        command_advice(", or choose: --key N (/lab/key_column) for the keys in column N, with "
+                       "--weight N for their counts; --key line for whole lines"));
     return is_list ? FileFormat::key_list : FileFormat::undecided;
   }
 
@@ -311,12 +347,14 @@ class FileClassifier {
     const bool is_undecided =
         prefers_graph && sampled_lines < LineSample::kMaxLines && !columns_share_a_value();
     reading_.ambiguity = fmt::format(
-        "the two numbers of a line {}. Choose --key 2 --weight 1 for a count and a key, as from "
-        "`uniq -c`; --key 1 --weight 2 for a key and a count; or `fit --system feed` for a graph",
+        "the two numbers of a line {}{}",
         is_undecided    ? "have several readings"
         : prefers_graph ? "are read as an edge of a follower graph, but have other readings"
         : is_first      ? "are read as a count and a key, but have other readings"
-                        : "are read as a key and a count, but have other readings");
+                        : "are read as a key and a count, but have other readings",
+        command_advice(
+            ". Choose --key 2 --weight 1 for a count and a key, as from `uniq -c`; "
+            "--key 1 --weight 2 for a key and a count; or `fit --system feed` for a graph"));
     if (is_undecided) return FileFormat::undecided;
     return prefers_graph ? FileFormat::edge_list : FileFormat::key_list;
   }
@@ -350,6 +388,10 @@ std::vector<std::string> FileReading::column_names() const {
     for (std::size_t i = 0; i < names.size(); ++i) names[i] = std::to_string(i + 1);
   }
   return names;
+}
+
+std::string advice_to_fit(const std::string& file) {
+  return command_advice(fmt::format("; `shardsim fit {}` writes its config", file));
 }
 
 FileReading classify_file(LineReader& lines, const FileDeclaration& declared) {

@@ -13,9 +13,9 @@
 
 // The classifier of the files that `fit`, `partition` and traces read. Its rules, in order:
 // 1. A declaration wins: an option, a #Fields line or a Matrix Market banner.
-// 2. A reading must explain nearly all sampled lines.
-// 3. If several readings fit, the user chooses. The reading of earlier releases stays, with a
-//    warning, where it may be the right one.
+// 2. A reading must explain nearly all sampled lines. A file without a reading is refused.
+// 3. If several readings fit, the user chooses. A file that is declared to hold keys is read as a
+//    list, with a warning, if that is one of them.
 
 namespace shardsim {
 
@@ -66,6 +66,9 @@ struct FileReading {
   /// The names by which options select columns.
   std::vector<std::string> column_names() const;
 };
+
+/// The end of a message about a file that `fit` reads, although it is no list of keys.
+std::string advice_to_fit(const std::string& file);
 
 /// Decides from a sample of the lines, and rewinds `lines`. Throws UsageError for a recognized file
 /// that has no requests or keys, such as a YCSB workload.

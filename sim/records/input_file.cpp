@@ -228,7 +228,7 @@ InputFile::InputFile(const std::string& path, std::string name) : name_(std::mov
   }
   for (const UnsupportedFormat& f : kUnsupportedFormats) {
     if (head.size() > f.offset && head.compare(f.offset, f.magic.size(), f.magic) == 0)
-      throw RunError(fmt::format("{}: is {}", name_, f.what));
+      throw UsageError(fmt::format("{}: is {}", name_, f.what));
   }
 }
 

@@ -40,8 +40,8 @@ class ByteSource {
 
 /// Reads a user's file, and decompresses gzip and zstd. "-" is standard input. Each reader has its
 /// own offset, and a pipe is spooled to a temporary file, so any input can be read repeatedly.
-/// Throws RunError, which calls the file `name`, for unreadable files, devices such as /dev/zero
-/// and known binary formats such as spreadsheets; throws UsageError for corrupt compressed data.
+/// Throws RunError, which calls the file `name`, for unreadable files and devices such as
+/// /dev/zero; throws UsageError for corrupt compressed data and binary formats such as archives.
 class InputFile {
  public:
   InputFile(const std::string& path, std::string name);

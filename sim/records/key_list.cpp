@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/config/parse_double.h"
+#include "sim/config/text.h"
 #include "sim/records/date_text.h"
 #include "sim/records/line_sample.h"
 #include "sim/records/printed_table.h"
@@ -29,6 +30,7 @@ std::optional<WeightedKeyList> try_key_weights(const std::vector<KeyListLine>& s
   std::size_t weighted = 0;
   std::size_t missing = 0;  // weights such as n/a, which the reader rejects by their line
   std::size_t banner_lines = 0;
+  std::size_t sentences = 0;  // lines that merely end in a number
   std::set<std::string_view> keys;
   for (const KeyListLine& line : sample) {
     if (layout.reason_to_skip(line.text, false) != nullptr) continue;
@@ -59,6 +61,7 @@ std::optional<WeightedKeyList> try_key_weights(const std::vector<KeyListLine>& s
         list.possible_title = KeyListLine{.number = line.number, .text = std::string{key}};
     }
     ++weighted;
+    sentences += separator == ' ' && !weight_first && !is_evident_key(key) ? 1 : 0;
     if (keys.insert(key).second) continue;
     // Duplicate keys suggest that the separator is part of the key, as in 52.5,13.4 and 52.5,13.7.
     if (separator != '\t' || weight_first) return {};
@@ -66,6 +69,7 @@ std::optional<WeightedKeyList> try_key_weights(const std::vector<KeyListLine>& s
   }
   layout.weights.finish_format_inference();
   if (2 * weighted <= seen || 10 * (weighted + missing) < 9 * (seen - banner_lines)) return {};
+  if (2 * sentences > weighted) return {};
   if (weighted == 1) list.possible_title.reset();
   return list;
 }
@@ -108,6 +112,41 @@ std::string_view strip_redis_cli_prefix(std::string_view line) {
   line = trimmed_field(line);
   const std::size_t digits = std::min(line.find_first_not_of("0123456789"), line.size());
   return digits > 0 && line.substr(digits).starts_with(") ") ? line.substr(digits + 2) : "";
+}
+
+bool is_evident_key(std::string_view text) {
+  constexpr std::ptrdiff_t kMaxNameWords = 4;
+  const std::size_t gap = text.find_last_of(" \t");
+  if (gap == text.npos || without_enclosing_quotes(text).size() < text.size()) return true;
+  // Letters beyond ASCII pass for capitals. "Status: OK" is a label with its value.
+  const std::string_view last_word = text.substr(gap + 1);
+  return ((last_word >= "A" && last_word < "[") || last_word >= "\x80") &&
+         std::ranges::count(text, ' ') < kMaxNameWords && text.find(": ") == text.npos &&
+         text.find_first_of("=\t") == text.npos;
+}
+
+const KeyListLine* find_text_line(const std::vector<KeyListLine>& sample) {
+  const auto keys = std::ranges::count_if(sample, is_evident_key, &KeyListLine::text);
+  const auto others = std::ssize(sample) - keys;
+  if (10 * others <= std::ssize(sample) || (others == 1 && keys > 2)) return nullptr;
+  return &*std::ranges::find_if_not(sample, is_evident_key, &KeyListLine::text);
+}
+
+const KeyListLine* find_line_without_count(const std::vector<KeyListLine>& sample) {
+  constexpr std::string_view kSeparators = ",;\t";
+  const auto is_only_key = [&](std::string_view text) {
+    return text.find_first_of(kSeparators) == text.npos && is_evident_key(text);
+  };
+  const auto has_count = [&](const KeyListLine& line) {
+    const std::string_view text = line.text;
+    const std::size_t at = text.find_first_of(kSeparators);
+    // The comma of a URL such as /items?ids=1,2 belongs to the key.
+    return at != text.npos && text.find('=') == text.npos &&
+           is_evident_key(trimmed_field(text.substr(0, at))) &&
+           is_all_digits(trimmed_field(text.substr(at + 1)));
+  };
+  const auto found = std::ranges::find_if(sample, is_only_key, &KeyListLine::text);
+  return found != sample.end() && std::ranges::any_of(sample, has_count) ? &*found : nullptr;
 }
 
 std::vector<KeyListLine> sample_key_list(LineReader& lines) {

@@ -31,6 +31,10 @@ struct KeyListLayout {
 /// The rest of a line after a redis-cli prefix such as `12) `; empty without such a prefix.
 std::string_view strip_redis_cli_prefix(std::string_view line);
 
+/// Whether a text passes for a key without a header or option that says so: it is one word, is in
+/// quotes, or is a name of at most four words of which the last is capitalized, as in New York.
+bool is_evident_key(std::string_view text);
+
 struct KeyListLine {
   std::uint64_t number{};
   std::string text{};  ///< trimmed
@@ -38,6 +42,12 @@ struct KeyListLine {
 };
 /// The first lines, without comments and markup. Rewinds `lines`.
 std::vector<KeyListLine> sample_key_list(LineReader& lines);
+
+/// The first line that is no evident key, if more than 10% are none; otherwise null. A short list
+/// may have one such line too.
+const KeyListLine* find_text_line(const std::vector<KeyListLine>& sample);
+/// The first line that is only a key, if another is a key with a count; otherwise null.
+const KeyListLine* find_line_without_count(const std::vector<KeyListLine>& sample);
 
 /// A layout under which 90% of the lines below the banner have a weight.
 struct WeightedKeyList {

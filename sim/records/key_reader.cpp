@@ -10,6 +10,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/records/file_read.h"
+#include "sim/records/input_file.h"
 #include "sim/records/key_list.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/table_preview.h"
@@ -71,9 +72,8 @@ void KeyReader::open(const std::string& path, const std::string& key_column,
   const FileFormat format = reading_.format;
   if (format == FileFormat::undecided) throw UsageError(reading_.ambiguity);
   if (format == FileFormat::edge_list) {
-    throw UsageError(
-        fmt::format("{0}: is a graph, not a list of keys; `shardsim fit {0}` writes its config",
-                    lines_.name()));
+    throw UsageError(lines_.name() + ": is a graph, not a list of keys" +
+                     advice_to_fit(lines_.name()));
   }
   if (format == FileFormat::table || format == FileFormat::numbered_columns)
     return open_key_table(path, key_column, weight_column);
@@ -141,9 +141,10 @@ void KeyReader::open_key_table(const std::string& path, const std::string& key_c
     std::erase(free, *weight);
   }
   if (!key && free.size() != 1) {
-    throw UsageError(fmt::format(
-        "{}: is a table with the columns {}; --key (/lab/key_column) selects the key column",
-        lines_.name(), preview.column_names_text()));
+    throw UsageError(
+        fmt::format("{}: has no column named key, and is a table with the columns {}{}",
+                    lines_.name(), preview.column_names_text(),
+                    command_advice("; --key (/lab/key_column) selects the key column")));
   }
   if (!key) roles.assign(key.emplace(free[0]), "key");
   has_weights_ = weight.has_value();

@@ -92,6 +92,11 @@ RowSample read_row_sample(LineReader& lines, char separator,
   return sample;
 }
 
+/// Whether the first row is the single name "key". The spaces below it then belong to the keys.
+bool has_only_key_column(const RowSample& sample) {
+  return sample.rows[0].fields.size() == 1 && equal_ignoring_case(sample.rows[0].fields[0], "key");
+}
+
 /// Among separators that give an equally consistent field count, the one with the most fields wins,
 /// because numbers may contain decimal commas and text may contain any character.
 RowSample sample_with_best_separator(LineReader& lines) {
@@ -104,7 +109,7 @@ RowSample sample_with_best_separator(LineReader& lines) {
     RowSample sample = read_row_sample(lines, separator);
     double score = sample.width > 1 ? sample.modal_share : 0;
     if (score > 0 && sample.rows[0].fields.size() >= sample.width) score += 0.5;
-    if (separator == ' ' && sample.modal_share < 0.6) continue;
+    if (separator == ' ' && (sample.modal_share < 0.6 || has_only_key_column(sample))) continue;
     const bool as_good = score > best_score - 0.1 && sample.width > best.width;
     if (score <= best_score + 0.1 && !as_good) continue;
     best_score = score;
@@ -131,7 +136,9 @@ std::ptrdiff_t count_titles_of_single_column(const RowSample& sample) {
 
 bool is_number_or_date_field(const std::string& field) {
   double number = 0;
-  return try_parse_number_field(field, number) || is_date_field(field);
+  // What a program prints for an overflow is no column's name either.
+  return try_parse_number_field(field, number) || is_date_field(field) ||
+         is_listed(lower_case(field), "nan inf -inf infinity -infinity");
 }
 
 /// The titles above a header that their commas split like rows. Unlike the header, they have a

@@ -104,10 +104,11 @@ void TextReader::decode_block() {
   const std::size_t nul = block_.find('\0');
   next_line_ += count_line_breaks(std::string_view{block_}.substr(0, nul));
   if (nul == std::string::npos) return;
-  throw UsageError(Problem{.what = "a NUL byte, so this is not a text file, or it is damaged",
-                           .instead = "save it as UTF-8, or as UTF-16 with a byte-order mark; "
-                                      "`tr '\\0' '\\n'` turns NUL separators into line breaks",
-                           .place = fmt::format("{}:{}", name(), next_line_)});
+  throw UsageError(
+      Problem{.what = "a NUL byte, so this is not a text file, or it is damaged",
+              .instead = "save it as UTF-8, or as UTF-16 with a byte-order mark" +
+                         command_advice("; `tr '\\0' '\\n'` turns NUL separators into line breaks"),
+              .place = fmt::format("{}:{}", name(), next_line_)});
 }
 
 std::size_t TextReader::read(char* to, std::size_t room) {

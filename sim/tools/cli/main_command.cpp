@@ -15,6 +15,7 @@
 
 #include "sim/cluster/key_names.h"
 #include "sim/config/nearest.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/removed_names.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_set.h"
@@ -135,9 +136,7 @@ void add_plugin_options(CLI::App& command, PluginOptions& plugins, bool include_
   add_value_option(command, "--placement", plugins.placements, "NAME=COMMAND",
                    "Add a program as a placement strategy; repeatable");
   const auto check_positive = [](const std::string& text) {
-    return std::strtod(text.c_str(), nullptr) > 0
-               ? ""
-               : "\"" + text + "\" is not a positive number of seconds";
+    return leading_double(text) > 0 ? "" : "\"" + text + "\" is not a positive number of seconds";
   };
   add_value_option(command, "--plugin-timeout", plugins.timeout_s, "SECONDS",
                    "The longest wait for a reply of such a program [30]")

@@ -36,6 +36,8 @@ std::string_view objection(std::string_view path, std::string_view before, std::
   if (std::ranges::count(kForbidden, name) > 0) return "differs from run to run";
   if (name == "steady_clock" && !may_measure_time(path)) return "differs from run to run";
   if (name == "rand" && rest.starts_with('(')) return "has hidden global state";
+  if (name == "strtod" || name == "stod" || name == "atof")
+    return "depends on the locale; use sim/config/parse_double.h";
   const bool of_std = before.ends_with("std::");
   if (of_std && (name.ends_with("_distribution") || name == "shuffle" || name == "sample")) {
     return "is implementation-defined";

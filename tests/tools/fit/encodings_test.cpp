@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "models/lab/lab_keys.h"
+#include "sim/cluster/key_names.h"
 #include "sim/cluster/types.h"
 #include "sim/engine/error.h"
 #include "tests/sim/records/forms.h"
@@ -30,9 +31,10 @@ class Encodings : public testing::Test {
       std::vector<Key> hashes(keys->count());
       std::vector<double> shares(keys->count());
       keys->fill(0, hashes, shares);
+      KeyNames names{true};
       std::string all;
       for (std::size_t i = 0; i < shares.size(); ++i)
-        all += fmt::format("{}={} ", keys->name(i), shares[i]);
+        all += fmt::format("{}={} ", keys->name(i, &names), shares[i]);
       return all;
     } catch (const UsageError& error) {
       return error.problems()[0].place;

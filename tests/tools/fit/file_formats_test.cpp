@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "models/lab/lab_keys.h"
+#include "sim/cluster/key_names.h"
 #include "sim/records/edge_reader.h"
 #include "tests/tools/fit/fit_support.h"
 #include "workloads/profiling/file_profiler.h"
@@ -38,9 +39,10 @@ class FileFormats : public testing::Test {
     std::vector<Key> hashes(keys->count());
     std::vector<double> shares(keys->count());
     keys->fill(0, hashes, shares);
+    KeyNames names{true};
     Counts counts;
     for (std::size_t i = 0; i < shares.size(); ++i)
-      counts[keys->name(i)] = std::round(shares[i] * total);
+      counts[keys->name(i, &names)] = std::round(shares[i] * total);
     return counts;
   }
   static Counts counts_in_fit() {
@@ -206,11 +208,77 @@ TEST_F(FileFormats, CompoundKeysKeepTheirMeaningWithAWarning) {
   EXPECT_FALSE(shows(declared, {"warning"}));
 }
 
+TEST_F(FileFormats, TextIsRefusedByEveryReaderUnlessLinesAreDeclaredAsKeys) {
+  for (const char* text :
+       {"The cluster was slow again on Monday.\nNobody had changed anything.\nPlease look.\n",
+        "ERROR timeout\nWARN slow\nINFO started\n",
+        "SSTable count: 3\nSpace used (live): 5120\nLocal read count: 70\n",
+        "hot key a found with counter 5\nhot key b found with counter 6\nhot key c seen 9\n",
+        "h1 (3c) -> 31 keys | 5 slots\nh2 (97) -> 35 keys | 6 slots\nh3 (8b) -> 32 keys | 7 "
+        "slots\n",
+        "alice,900\nbob\ncarol\n", "alice\t900\nbob\ndave\t3\n"}) {
+    save(text);
+    for (const Spoken& answer : {say({"fit", "f"}), say({"partition", "--key-file", "f"})}) {
+      EXPECT_EQ(answer.status, 2) << text;
+      EXPECT_TRUE(shows(answer.err, {"--key line"}));
+    }
+    EXPECT_EQ(read_key_file("f", "f", "line")->count(), 3U) << text;
+    EXPECT_EQ(profile_data_file({.file = "f", .key = "line"}).rows, 3U) << text;
+    std::ofstream{"c.json"} << R"({"workload": {"trace": {"file": "f"}}})";
+    EXPECT_EQ(say({"check", "c.json"}).status, 2) << text;
+  }
+}
+
+TEST_F(FileFormats, OrdinaryKeysAreReadByEveryReader) {
+  for (const char* text :
+       {"New York\nParis\nRio de Janeiro\n", "\"red shoes\"\nhat\n\"a very long coat\"\n",
+        "key\nred shoes\nblue hat\ngreen coat\n", "/a?ids=1,2\n/b\n/c\n", "YQ==\nYg==\nYw==\n",
+        "      1 how to shard\n      1 what is a hot key\n      1 ring\n",
+        "how to shard\t1\nwhat is a hot key\t1\nring\t1\n"}) {
+    save(text);
+    EXPECT_EQ(read_key_file("f", "f")->count(), 3U) << text;
+    EXPECT_EQ(profile_data_file({.file = "f"}).rows, 3U) << text;
+  }
+}
+
+TEST_F(FileFormats, OneLongKeyDoesNotSpoilAShortList) {
+  save("Paris\nRome\nFrankfurt an der Oder (Brandenburg)\nOslo\n");
+  EXPECT_EQ(read_key_file("f", "f")->count(), 4U);
+}
+
+TEST_F(FileFormats, MissingCountIsRefusedAtItsLine) {
+  std::string text = "alice,900\n\n";
+  for (int i = 0; i < 50; ++i) text += fmt::format("user{}\n", i);
+  EXPECT_TRUE(shows(partition(text), {"error", "line 3", "user0"}));
+}
+
+TEST_F(FileFormats, RefusalOfAToolsReportNamesTheCommandToUseInstead) {
+  for (const auto& [text, command] :
+       {std::pair{"h1:6379 (3c...) -> 31 keys | 5461 slots | 0 slaves.\n"
+                  "h2:6379 (97...) -> 35 keys | 5462 slots | 1 slaves.\n",
+                  "CLUSTER NODES"},
+        {"Shard a at a/h1:27000\n data : 1GiB docs : 8 chunks : 2\n estimated docs per chunk : 4\n",
+         "docs/shard_lists.md"},
+        {"[00.00%] Hot key 'a' found so far with counter 5\n"
+         "[00.00%] Hot key 'b' found so far with counter 9\n",
+         "redis-cli --scan"}}) {
+    save(text);
+    for (const Spoken& answer : {say({"fit", "f"}), say({"partition", "--key-file", "f"}),
+                                 say({"partition", "--shard-list", "f"})}) {
+      EXPECT_EQ(answer.status, 2) << text;
+      EXPECT_TRUE(shows(answer.err, {command}));
+    }
+  }
+}
+
 TEST_F(FileFormats, UnusualFirstWeightIsNotSilentlyAHeader) {
   for (const char* text : {"a;9 000\nb;600\nc;400\n", "a,\"9,000\"\nb,600\nc,400\n"})
     EXPECT_TRUE(shows(partition(text), {"a (90.0%)"})) << text;
   EXPECT_TRUE(shows(partition("a,#DIV/0!\nb,2\nc,3\n"), {"warning", "is read as the header"}));
   EXPECT_TRUE(shows(partition("a,n/a\nb,2\nc,3\n"), {R"(f:1: "a,n/a" has no weight)"}));
+  EXPECT_TRUE(shows(
+      partition("a,inf\n" + table_text("", 20, [](int i) { return fmt::format("k{},2", i); })),
+      {"error", "f:1:"}));
 }
 
 TEST_F(FileFormats, DotnetTicksNeedTheirUnit) {

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace shardsim {
+
+/// Output of a database tool that users mistake for a shard list or a list of keys. Some have
+/// columns such as "Host ID" or "shards", which would pass for shard names.
+struct ToolReport {
+  std::array<std::string_view, 2> marks;  ///< one line has both
+  const char* command;
+  const char* instead;
+  const char* lacks{"which lists nodes, but not their shards"};
+  const char* read_as{"a shard list (store.shards.file)"};  ///< what the output of `instead` is
+
+  /// "is the output of …; use the output of …".
+  std::string refusal() const;
+};
+
+/// The report that this line identifies; null if there is none.
+const ToolReport* find_tool_report(std::string_view line);
+
+}  // namespace shardsim
