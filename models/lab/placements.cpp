@@ -406,6 +406,7 @@ class PlacementComparisonStudy final : public Study {
     std::vector<FileRead> files;
     if (!parameters_.key_file.empty()) {
       const std::shared_ptr<const LabKeys> keys = load_keys_from_key_file();
+      require_hashable(*keys);
       files.push_back({"/lab/key_file", keys->how_read(), keys->ambiguity()});
     }
     if (slot_map_) files.push_back({"/lab/shard_list", slot_map_->summary});
@@ -426,6 +427,17 @@ class PlacementComparisonStudy final : public Study {
 
   KeyHash key_hash(std::size_t strategy) const {
     return key_hash_of(*strategies_[factories_[strategy].member], *factories_[strategy].factory);
+  }
+  /// The error of a hash of integers quotes a key. It must come before the runs, since a sweep
+  /// stores their errors.
+  void require_hashable(const LabKeys& keys) const {
+    for (std::size_t i = 0; i < factories_.size(); ++i) {
+      const KeyHash hash = key_hash(i);
+      if (!hash.is_reversible) continue;
+      Key key;
+      for (std::uint64_t rank = 0; rank < keys.count(); ++rank)
+        keys.rehash(rank, {&key, 1}, hash.of_name);
+    }
   }
   std::string key_file_path() const {
     return resolve_data_file_path(folder_, parameters_.key_file);

@@ -46,7 +46,7 @@ const options = (settings) =>
 
 function same(settings, keys = '') {
   module.takeKeys(new TextEncoder().encode(keys));
-  const printed = shardsim(['partition', '--json', '--quiet', ...options(settings)], keys);
+  const printed = shardsim(['partition', '--json', '--names', '--quiet', ...options(settings)], keys);
   assert.deepEqual(figures(module.run(settings)), figures(printed));
 }
 

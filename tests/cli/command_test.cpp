@@ -246,6 +246,14 @@ TEST_F(Commands, UnwritableFolderIsReportedBeforeTheRun) {
   EXPECT_EQ(s.err, "shardsim: error: /proc/none: can't be written: No such file or directory\n");
 }
 
+TEST_F(Commands, IntegerOptionsAreDecimal) {
+  const Spoken ten = say({"partition", "--keys", "100", "--seeds", "010", "-j", "08", "--json"});
+  ASSERT_EQ(ten.status, 0) << ten.err;
+  EXPECT_EQ(nlohmann::json::parse(ten.out).size(), 10u);
+  for (const char* option : {"--seeds", "--jobs"})
+    EXPECT_EQ(say({"partition", "--keys", "100", option, "0x2"}).status, 2) << option;
+}
+
 TEST_F(Commands, QuietPrintsOnlyTheSummary) {
   const Spoken s = say({"run", "small.json", "--quiet"});
   EXPECT_TRUE(std::regex_match(s.out, std::regex{"Summary: .*\nExpectation passed: .*\n"}))

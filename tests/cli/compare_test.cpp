@@ -140,13 +140,57 @@ TEST_F(Compare, PairsTheCommonSeedsOfResultsWithUnequalSeedCounts) {
   EXPECT_EQ(s.out.find("No significant difference"), std::string::npos) << s.out;
 }
 
-TEST_F(Compare, FailIfIsInconclusiveForImbalanceWithOneSeed) {
+int status_of_gate(const char* before, const char* after, const char* limit) {
+  return say({"compare", before, after, "-q", "--force", "--fail-if", limit}).status;
+}
+
+TEST_F(Compare, FailIfIsUndecidedForSingleRunsWithDifferentSeeds) {
   run("a.json", "seed=1");
   run("b.json", "seed=2");
-  const Spoken s =
-      say({"compare", "a.json", "b.json", "-q", "--fail-if", "hotspot.node.max_over_mean > -50%"});
-  EXPECT_EQ(s.status, 0);
-  EXPECT_TRUE(s.out.starts_with("Inconclusive: hotspot.node.max_over_mean > -50%: ")) << s.out;
+  for (const char* limit : {"hotspot.node.max_over_mean > -50%", "p99 > +500%"}) {
+    const Spoken s = say({"compare", "a.json", "b.json", "--json", "--fail-if", limit});
+    EXPECT_EQ(s.status, 4) << limit;
+    EXPECT_EQ(nlohmann::json::parse(s.out)["undecided"].size(), 1u) << limit;
+  }
+  EXPECT_EQ(status_of_gate("a.json", "b.json", "errors > +5%"), 0) << "neither has any";
+}
+
+TEST_F(Compare, FailIfComparesSingleRunsWithOneSeedByValue) {
+  run("a.json", "cluster.nodes=6");
+  run("b.json", "cluster.nodes=24");
+  EXPECT_EQ(status_of_gate("a.json", "b.json", "imbalance > +5%"), 3);
+  EXPECT_EQ(status_of_gate("b.json", "a.json", "imbalance > +5%"), 0);
+  EXPECT_EQ(status_of_gate("a.json", "a.json", "p99 > +5%"), 0);
+  EXPECT_EQ(status_of_gate("a.json", "a.json", "p99 > -5%"), 3) << "it demands an improvement";
+}
+
+TEST_F(Compare, FailIfFailsOnANewOutageUnderAnySeeds) {
+  run("a.json", "seed=1");
+  ASSERT_EQ(say({"run", "c.json", "-q", "--out", "b.json", "--seed", "2", "--set",
+                 R"(events=[{"at": "0s", "crash": [0, 1, 2]}])"})
+                .status,
+            0);
+  for (const char* limit : {"failed > +5%", "errors > +5%", "p99 > +5%", "get errors > +5%"})
+    EXPECT_EQ(status_of_gate("a.json", "b.json", limit), 3) << limit;
+}
+
+TEST_F(Compare, FailIfIsUndecidedWhereAResultMeasuredNothing) {
+  run("a.json", "seed=1");
+  run("idle.json", "rate=0.0001");
+  for (const char* limit : {"errors > +5%", "p99 > +5%", "hotspot.node.mean > +5%"}) {
+    EXPECT_EQ(status_of_gate("a.json", "idle.json", limit), 4) << limit;
+    EXPECT_EQ(status_of_gate("idle.json", "a.json", limit), 4) << limit;
+  }
+  ASSERT_EQ(say({"sweep", "c.json", "-q", "--out", "wide", "--over", "nodes=6,7,8"}).status, 0);
+  ASSERT_EQ(say({"sweep", "c.json", "-q", "--out", "narrow", "--over", "nodes=6,7"}).status, 0);
+  EXPECT_EQ(status_of_gate("wide", "narrow", "p99 > +5%"), 4);
+  EXPECT_EQ(status_of_gate("narrow", "wide", "p99 > +5%"), 0);
+}
+
+TEST_F(Compare, FailIfRefusesALimitThatIsNotANumber) {
+  run("a.json", "seed=1");
+  for (const char* limit : {"p99 > +nan%", "p99 > %", "p99 > +inf%", "p99 > +-5%", "p99 > 0x10%"})
+    EXPECT_EQ(status_of_gate("a.json", "a.json", limit), 2) << limit;
 }
 
 TEST_F(Compare, BaselineDefaultsToFirstResultAndConfigArgumentsAreRun) {

@@ -289,7 +289,7 @@ TEST(Partition, AcceptsArbitraryBytesAsKeys) {
   EXPECT_NE(said.out.find("  ?[31mred "), std::string::npos);
   EXPECT_NE(said.out.find(R"(  \xFF1 )"), std::string::npos);
   std::vector<std::string> json = command;
-  json.emplace_back("--json");
+  json.insert(json.end(), {"--json", "--names"});
   const auto metrics = nlohmann::json::parse(say(json).out);
   EXPECT_EQ(metrics["keys"], 3);
   EXPECT_EQ(metrics["hot_keys"][0]["share"], 0.5);

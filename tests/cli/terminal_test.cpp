@@ -53,6 +53,13 @@ TEST(TextTable, ExportsEscapeFormulasAndLigatures) {
   EXPECT_NE(dashes.find("\\textasciigrave{}-{}-{}seed"), std::string::npos);
 }
 
+TEST(TextTable, ExportsKeepEmphasisMarksAndSignsAsText) {
+  const DataTable table{.columns = {{"name"}}, .rows = {{"_old_ a_b ~c~ $d$"}, {"n ≥ 128, α = é"}}};
+  EXPECT_EQ(markdown_table(table),
+            "| name |\n| --- |\n| \\_old\\_ a_b \\~c\\~ \\$d\\$ |\n| n ≥ 128, α = é |\n");
+  EXPECT_NE(latex_table(table).find("n $\\geq$ 128, $\\alpha$ = é"), std::string::npos);
+}
+
 TEST(TextTable, ShowsSignificanceLettersAndNarrowIntervalsOnlyIfVerboseOrInCsv) {
   NumberCell cell{.metric = kP99, .value = {1630, 10}, .letters = "a", .always_interval = false};
   EXPECT_EQ(cell_text(cell, false), "1.63ms");
@@ -190,6 +197,14 @@ TEST(Readable, FormattedValueHasThreeDigitsAndAUnit) {
       {"950", readable_count(950)},
       {"12.4k", readable_count(12400)},
       {"1.00G", readable_count(1e9)},
+      {"2000", plain_number(1999.7, 3)},
+      {"0.0000116", plain_number(1.157e-5, 3)},
+      {"-0.5", plain_number(-0.5)},
+      {"10", plain_number(9.9996, 3)},
+      {"0", plain_number(0)},
+      {"1.5", brief_count(1.5)},
+      {"2.00k", brief_count(2000)},
+      {"1 ops/day", format_rate(1.0 / 86'400)},
       {"512 B", readable_bytes(512)},
       {"4.00 KiB", readable_bytes(4096)},
       {"12.4%", readable_percent(0.124)},

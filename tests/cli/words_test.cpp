@@ -325,6 +325,13 @@ TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
   EXPECT_EQ(std::system("bash -c 'source ./script; complete -p shardsim' | grep -q filenames"), 0);
   EXPECT_NE(offered("shardsim fit sma", 2).find("\nsmall.json\n"), std::string::npos);
   EXPECT_NE(offered("shardsim run hot_k", 2).find("\nhot_keys\n"), std::string::npos);
+  EXPECT_EQ(offered("shardsim run a --format ''", 4), "\ncitus\ncsv\nlatex\nmarkdown\nvitess\n");
+  EXPECT_EQ(offered("shardsim report a --format = ''", 5), "\nlatex\nmarkdown\n");
+  EXPECT_EQ(offered("shardsim run a --set nodes", 4), "\nnodes=\n");
+  EXPECT_EQ(offered("shardsim run a --over hot_rea", 4), "\nhot_reads=\n");
+  EXPECT_EQ(offered("shardsim run a --set product = cit", 6), "\ncitus\n");
+  EXPECT_EQ(offered("shardsim run a --set nodes =", 5), "\n\n");
+  EXPECT_EQ(offered("shardsim explain citu", 2), "\ncitus\n");
 }
 
 }  // namespace

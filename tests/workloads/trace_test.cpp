@@ -70,7 +70,8 @@ TEST(Trace, UsesThePlacementsKeyHash) {
       {.seed = 1,
        .duration = Duration{60'000'000'000},
        .operations = kOperations,
-       .hash_of_name = [](std::string_view name) { return std::uint64_t{name.size()}; }});
+       .hash_of_name = [](std::string_view name) { return std::uint64_t{name.size()}; },
+       .key_names = kept_key_names()});
   const std::vector<Request> all = requests(*w, 100);
   ASSERT_EQ(all.size(), 3u);
   EXPECT_EQ(all[0].key.hash, 3u);

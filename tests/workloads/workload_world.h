@@ -15,6 +15,7 @@
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
+#include "tests/support/kept_key_names.h"
 #include "workloads/factory.h"
 
 namespace shardsim::workload_tests {
@@ -63,7 +64,8 @@ inline std::unique_ptr<Workload> make(const std::string& json, const World& worl
   return section.factory->build({.seed = world.seed,
                                  .duration = world.duration,
                                  .operations = kOperations,
-                                 .zones = world.zones});
+                                 .zones = world.zones,
+                                 .key_names = kept_key_names()});
 }
 
 inline std::vector<Request> requests(Workload& workload, std::size_t n) {

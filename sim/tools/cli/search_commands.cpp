@@ -359,6 +359,7 @@ struct AdviseArguments : SearchArguments {
                      "Where to write the best config [results/NAME_advised.json]");
     add_budget_option(command, budget,
                       "Stop after this many simulated requests [about half a minute]");
+    add_names_option(command);
     add_search_options(command, "Seeds for the final comparison [10]");
   }
 
