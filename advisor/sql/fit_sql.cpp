@@ -12,10 +12,10 @@
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
-#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace shardsim::sql {
 
@@ -412,7 +412,7 @@ Document write_sql_config(Application& application, const FitChoices& choices,
     set_value(config, "/table/costs/factor", json_number(factor));
   }
   allow_for_long_statements(config, factor * section.costs.longest_mean_s);
-  write_atomically(choices.config, format_config(config));
+  write_output(choices.config, Output::fitted_config, format_config(config), choices.outputs);
 
   doc.append(describe_todays_server(application, section, choices, server, todays_rate, factor));
   doc.value("Cluster", fmt::format("product {}, {}, {} (--product, --nodes, --rate)", product,

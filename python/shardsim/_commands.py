@@ -25,7 +25,7 @@ Planners = Mapping[str, Planner | type | Command]
 Placements = Mapping[str, Placement | type | Command]
 
 # Options that do not change a result, and so not its default path either.
-_EXECUTION_OPTIONS = ("--jobs=", "--fresh", "--plugin-timeout=", "--yes")
+_EXECUTION_OPTIONS = ("--jobs=", "--fresh", "--plugin-timeout=", "--yes", "--overwrite")
 
 
 def _default_path(name: str, call: Sequence[str]) -> Path:
@@ -46,6 +46,14 @@ def _write_config(config: Mapping[str, Any], host: PluginHost) -> str:
     file.write(text)
     file.flush()
     return file.name
+
+
+def _latest_result(default_path: Path) -> Path:
+    """Only the binary knows whether a config is a sweep, and an edit of the config may change that."""
+    single, summary = default_path.with_suffix(".json"), default_path / "summary.json"
+    if single.is_file() and not (summary.is_file() and summary.stat().st_mtime_ns > single.stat().st_mtime_ns):
+        return single
+    return default_path
 
 
 class _Call:
@@ -71,9 +79,9 @@ class _Call:
         plugin_names = to_json({kind: list(plugins) for kind, plugins in self._plugins.items()})
         return _default_path(name, [*self._arguments, source, plugin_names])
 
-    def execute(self, out: StrPath | None, progress: Progress) -> Output:
+    def execute(self, files: Mapping[str, Any], progress: Progress) -> Output:
         with PluginHost() as host:
-            arguments = [*self._arguments, "--json", *option_arguments({"out": out})]
+            arguments = [*self._arguments, "--json", *option_arguments(files)]
             for kind, plugins in self._plugins.items():
                 arguments += host.arguments(kind, plugins)
             temporary = ""
@@ -91,13 +99,13 @@ class _Call:
         """Executes a command that writes its result file or folder itself."""
         path = self.default_path() if out is None else Path(out)
         try:
-            output = self.execute(path, progress)
+            output = self.execute({"out": path, "out_is_default": out is None}, progress)
         except KeyboardInterrupt as interrupt:
             if path.is_dir():
                 interrupt.add_note(f"shardsim: finished runs are in {path}; the same call resumes the sweep")
             raise
-        if out is None and path.is_file():  # only the binary knows whether a config is a sweep
-            path = path.replace(path.with_suffix(".json"))
+        if out is None:
+            path = _latest_result(path)
         if output.error:
             # A sweep prints its summary even if some runs failed, and has then written it too.
             summary = path / "summary.json"
@@ -144,7 +152,7 @@ def run(
     placements:   your placement strategies by name, likewise
     out:          the result file or folder; by default results/NAME-HASH, where HASH identifies the arguments
     progress:     False for none, or a function that receives the completed fraction and a text
-    options:      other options of `shardsim run`, such as seed=7, jobs=4, rank_by="p99" or fresh=True;
+    options:      other options of `shardsim run`, such as seed=7, jobs=4, rank_by="p99" or overwrite=True;
                   `design` and `challenge` select by a name or a list of names
 
     Raises ConfigError or RunError.
@@ -198,11 +206,9 @@ def capacity(
     path = call.default_path().with_suffix(".json") if out is None else Path(out)
     if not isinstance(config, Mapping) and path.resolve() == Path(config).resolve():
         raise ValueError(f"out: {path} is the config")
-    path.parent.mkdir(parents=True, exist_ok=True)
-    output = call.execute(None, progress)
+    output = call.execute({"json_out": path, "out_is_default": out is None}, progress)
     if output.error:
         raise output.error
-    path.write_text(output.stdout, encoding="utf-8")
     result = load(path)
     for design in result.data["strategies"]:
         if "error" in design:
@@ -254,8 +260,8 @@ def fit(
         files = [str(table)]
     if out is None:
         name = Path(files[0]).name.split(".")[0] if files else ""
-        options = {**options, "overwrite": True}
         out = _default_path(name, [*option_arguments(options), *files]) / f"{name or 'fitted'}.json"
+        options = {**options, "out_is_default": True}
     output = call_binary(["fit", *option_arguments({"out": out, **options}), "--", *files], progress)
     if output.error:
         raise output.error

@@ -78,14 +78,23 @@ void unprotect_inode_of(int new_file_descriptor) {
   read.files.erase({info.st_dev, info.st_ino});
 }
 
-/// Whether the path is a device or a pipe, such as /dev/full or /dev/stdout.
-bool is_device_or_pipe(const std::filesystem::path& path) {
-  std::error_code error;
-  const std::filesystem::file_status s = std::filesystem::status(path, error);
-  return std::filesystem::exists(s) && std::filesystem::is_other(s);
+/// The descriptor of stdout or stderr if the path is a link to it, such as /dev/stdout; else -1.
+int standard_stream_at(const std::filesystem::path& path) {
+  struct stat target {};
+  std::error_code unknown;
+  if (!std::filesystem::is_symlink(path, unknown) || ::stat(path.c_str(), &target) != 0) return -1;
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
+    struct stat open {};
+    if (::fstat(stream, &open) == 0 && open.st_dev == target.st_dev && open.st_ino == target.st_ino)
+      return stream;
+  }
+  return -1;
 }
 
 void write_in_place(const std::filesystem::path& path, std::string_view text) {
+  // If the stream goes to a file, a second descriptor would have its own offset.
+  if (const int stream = standard_stream_at(path); stream >= 0)
+    return write_all(stream, text, path);
   struct Descriptor {
     int file;
     ~Descriptor() {
@@ -209,6 +218,11 @@ LockedFile::LockedFile(std::filesystem::path path, int flags) : path_(std::move(
 
 LockedFile::~LockedFile() {
   if (file_ >= 0) ::close(file_);
+}
+
+bool is_device_or_pipe(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::is_other(path, error) || standard_stream_at(path) >= 0;
 }
 
 RunError make_write_error(const std::filesystem::path& path, int errno_value) {

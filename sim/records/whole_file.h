@@ -38,10 +38,14 @@ class LockedFile {
   bool locked_{};
 };
 
+/// Whether the path is a device or a pipe, or leads to stdout or stderr wherever these go.
+bool is_device_or_pipe(const std::filesystem::path& path);
+
 /// Writes a file atomically: writes a temporary file in the same folder, fsyncs it and renames it.
 /// On any error (permissions, full disk) the existing file is untouched, and a RunError names the
 /// file and the reason. Creates missing folders. A device or pipe is written directly, never
-/// replaced. `before_rename`, if set, is called between the fsync and the rename.
+/// replaced; a link to a file is replaced, and that file stays. `before_rename`, if set, is called
+/// between the fsync and the rename.
 void write_atomically(const std::filesystem::path& path, std::string_view text,
                       const std::function<void()>& before_rename = {});
 

@@ -160,22 +160,21 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
       ASSERT_TRUE(command.until_exists("results/long/001_20ms.json"));
       command.interrupted_by(signal);
     }
-    EXPECT_EQ(
-        files_in("results/long"),
-        (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json", "001_30ms.json",
-                               "002_40ms.json", "003_50ms.json", "earlier_sweep"}));
-    const Spoken report = say({"report", "results/long/earlier_sweep", "--data", "data.json"});
+    EXPECT_EQ(files_in("results/long"),
+              (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json"}));
+    const Spoken report = say({"report", "results/long.1", "--data", "data.json"});
     EXPECT_EQ(report.status, 0);
     EXPECT_EQ(report.err, "");
     // Cached sweep points do not run again.
     EXPECT_EQ(read_entire_file("results/long/000_10ms.json"), before);
-    // The next sweep that finishes removes the files of earlier sweeps.
+    // The next sweep moves the unfinished one away too.
     ASSERT_EQ(say({"sweep", "config.json", "--quiet", "--set", R"(sweep={"list": [{"/seed": 3}]})",
                    "--set", "duration=10ms"})
                   .status,
               0);
     EXPECT_EQ(files_in("results/long"), (std::set<std::string>{"000_seed-3.json", "index.csv",
                                                                "points.csv", "summary.json"}));
+    EXPECT_TRUE(std::filesystem::exists("results/long.2/001_20ms.json"));
   }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/tools/advise/advise.h"
 #include "sim/tools/breakeven/breakeven.h"
 #include "sim/tools/capacity/capacity.h"
+#include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/sweep/command_cost.h"
 #include "sim/tools/sweep/run_length.h"
@@ -204,7 +205,9 @@ TEST(SweepOrder, MostExpensivePointStartsFirstAndRecordsKeepTheirOrder) {
   const std::vector<RunEstimate> estimates{
       {.reference_s = 1}, {.reference_s = 3}, {.reference_s = 2}};
   const std::vector<std::size_t> runs{0, 1, 2, 3, 4, 5};
-  const ResultStore store{.folder = ".", .point_costs = sweep_cost(config, estimates, {}).points};
+  ResultFolder results{".", config, {}};
+  const ResultStore store{
+      .folder = ".", .owner = &results, .point_costs = sweep_cost(config, estimates, {}).points};
   EXPECT_EQ(starting_order(config, runs, store, 2), (std::vector<std::size_t>{2, 4, 0, 3, 5, 1}));
   EXPECT_EQ(starting_order(config, runs, store, 1), runs);
   const std::vector<RunRecord> records = Runner{{.jobs = 2}}.run(config, runs, store);

@@ -9,7 +9,6 @@
 #include <string>
 
 #include "sim/records/whole_file.h"
-#include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -19,7 +18,7 @@ class Report : public testing::Test {
  protected:
   Report() : folder_(testing::UnitTest::GetInstance()->current_test_info()->name()) {
     std::filesystem::create_directory("page");
-    std::ofstream{"page/page.html"} << "<p>{{data}}</p>";
+    std::ofstream{"page/page.html"} << "<title>shardsim report</title><p>{{data}}</p>";
     setenv("SHARDSIM_REPORT", "page", 1);
     std::ofstream{"c.json"} << R"({ "name": "c", "question": "</p> or not?", "duration": "1s",
       "cluster": { "nodes": 6 },
@@ -34,7 +33,8 @@ class Report : public testing::Test {
   /// The JSON data embedded in the HTML report.
   static nlohmann::json shown(const std::string& file = "report.html") {
     const std::string page = read_entire_file(file);
-    return nlohmann::json::parse(page.substr(3, page.size() - 7));
+    const std::size_t start = page.find("<p>") + 3;
+    return nlohmann::json::parse(page.substr(start, page.size() - start - 4));
   }
   static std::string error(std::vector<std::string> arguments, int status = 2) {
     arguments.insert(arguments.begin(), "report");
@@ -296,7 +296,8 @@ TEST_F(Report, SkipsUnreadableFilesWithAWarning) {
 
 TEST_F(Report, WarnsThatASweepIsUnfinished) {
   run("one.json", "cluster.nodes=6");
-  ResultFolder{"killed", {"000.json", "001.json"}}.write("000.json", read_entire_file("one.json"));
+  write_atomically("killed/000.json", read_entire_file("one.json"));
+  write_atomically("killed/.shardsim-sweep", "000.json\n001.json\n");
   EXPECT_EQ(error({"killed"}, 0),
             "shardsim: warning: left out: killed: the rest of an unfinished sweep; rerun it to "
             "complete it\n");

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/records/whole_file.h"
+#include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
@@ -91,27 +92,6 @@ TEST_F(SweepFolders, SweepRemovesOnlyEarlierSweepsResults) {
   EXPECT_EQ(left, (std::set<std::string>{"000_seed-4.json", "001_seed-2.json", "002_seed-3.json",
                                          "index.csv", "mine.json", "notes.txt", "points.csv",
                                          "summary.json"}));
-}
-
-TEST_F(SweepFolders, SweepRefusesAFolderThatHoldsResultsOfAnotherScenario) {
-  std::ofstream{"other.json"} << R"({"duration": "10ms", "workload": {"keys": {"count": 100}}})";
-  const auto sweep = [](const char* config, const char* part) {
-    return say({"sweep", config, "--set", "replications=2", "--out", "both", "--shard", part});
-  };
-  const std::string told =
-      "shardsim: error: both: has the results of \"tiny\", which those of \"other\" would replace; "
-      "--out names another folder\n";
-  // First with an unfinished sweep in the folder, then with a finished one.
-  ASSERT_EQ(sweep("tiny.json", "1/2").status, 0);
-  EXPECT_EQ(sweep("other.json", "1/2").err, told);
-  ASSERT_EQ(sweep("tiny.json", "2/2").status, 0);
-  ASSERT_EQ(
-      say({"sweep", "tiny.json", "--set", "replications=2", "--out", "both", "--merge"}).status, 0);
-  const std::string index = read_entire_file("both/index.csv");
-  const Spoken s = say({"sweep", "other.json", "--set", "replications=2", "--out", "both"});
-  EXPECT_EQ(s.status, 2);
-  EXPECT_EQ(s.err, told);
-  EXPECT_EQ(read_entire_file("both/index.csv"), index);
 }
 
 TEST_F(SweepFolders, ResultFolderIsNamedAfterConfigFileByDefault) {
@@ -214,7 +194,7 @@ TEST_F(SweepFolders, ResultsWrittenBeforeDiskFillsAreReused) {
 
 TEST_F(SweepFolders, ResultFolderIsLockedAgainstConcurrentSweep) {
   {
-    const ResultFolder other{"results/tiny", {"000.json"}};
+    const ResultFolder other{"results/tiny", load_config("tiny.json", {}, built_in()), {}};
     const Spoken s = say({"run", "tiny.json", "--set", "replications=2"});
     EXPECT_EQ(s.status, 1);
     EXPECT_EQ(s.err,

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Goal: no command loses a result or a user's file without a word, and columns do not follow a verdict.
+"""Goal: a rerun compares every stored result, and columns do not follow a verdict.
 
 Method: run small scorecards one after the other in one folder, and look at the files.
 """
 import json
-import shutil
 
 from commands import HOT_KEY, SHORT, TINY, CommandTest, main
 
@@ -18,61 +17,9 @@ class FolderTest(CommandTest):
         self.say("run", config, "-q", "--out=r", *options, **settings)
         return self.notes
 
-    def results(self, pattern="r/**/0*.json"):
-        return {json.loads(path.read_text())["config_hash"] for path in self.folder.glob(pattern)}
-
     def headers(self, *options, **settings):
         self.sweep(*options, **settings)
         return [(self.folder / "r" / name).read_text().partition("\n")[0] for name in ("index.csv", "points.csv")]
-
-
-class ResultFolder(FolderTest):
-    def test_single_cell_keeps_quick_scorecard(self):
-        self.sweep("--quick")
-        summary, results = (self.folder / "r/summary.json").read_text(), self.results()
-        self.assertIn("Wider selection", self.sweep(*ONE_CELL))
-        self.assertEqual((self.folder / "r/wider_selection/summary.json").read_text(), summary)
-        self.assertEqual(self.results("r/wider_selection/0*.json"), results)
-
-    def test_selections_of_other_settings_keep_all_results(self):
-        seen = set()
-        for rate in (600, 500, 400):
-            for options in (["--over=hot=5%,10%", "--challenge=hot key", f"--set=rate={rate}"], ONE_CELL):
-                self.assertNotIn("Replaced", self.sweep(*options))
-                seen |= self.results()
-        self.assertEqual((len(seen), self.results()), (13, seen))
-        self.assertIn("Replaced", self.sweep())
-        self.assertEqual([path for path in (self.folder / "r").iterdir() if path.is_dir()], [])
-
-    def test_whole_sweep_is_kept_after_spreadsheet_has_saved_its_index(self):
-        self.sweep()
-        results, index = self.results(), self.folder / "r/index.csv"
-        index.write_text("\ufeff" + index.read_text().replace(",", ";"))
-        self.sweep("--design=modulo", rate=500)
-        self.assertEqual(self.results("r/whole_sweep/0*.json"), results)
-
-    def test_users_copy_of_a_result_stays(self):
-        self.sweep()
-        self.sweep(*ONE_CELL)
-        shutil.copy(self.folder / "r/000_ring_join.json", self.folder / "r/whole_sweep/2027_baseline.json")
-        self.sweep()
-        self.assertEqual([path.name for path in (self.folder / "r/whole_sweep").iterdir()], ["2027_baseline.json"])
-
-    def test_users_file_in_the_way_stops_the_sweep(self):
-        (self.folder / "r").mkdir()
-        for name in ("summary.json", "index.csv", "points.csv", "000_modulo_normal.json"):
-            (self.folder / "r" / name).write_text('{"mine": 1}')
-            self.assertIn(name + ": was not written by shardsim", self.sweep(status=2))
-            self.assertEqual([path.read_text() for path in (self.folder / "r").iterdir()], ['{"mine": 1}'])
-            (self.folder / "r" / name).unlink()
-
-    def test_quiet_runs_say_that_they_replace_results(self):
-        self.say("sweep", SMALL, "--out=r", "--shard=1/2")
-        self.assertIn("Replaced", self.sweep(rate=500))
-        self.assertEqual(self.sweep(rate=500), "")
-        for rate, is_replaced in ((600, False), (600, False), (500, True)):
-            self.say("run", TINY, "-q", designs=None, challenges=None, duration="1s", rate=rate)
-            self.assertEqual("replacing" in self.notes, is_replaced)
 
 
 class Reruns(FolderTest):

@@ -103,6 +103,24 @@ def test_replaced_result_is_not_mistaken_for_the_earlier_one(config):
             read()
 
 
+def test_default_path_keeps_the_result_of_an_edited_config(config):
+    for nodes in (3, 4):
+        config["cluster"]["nodes"] = nodes
+        Path("edited.json").write_text(json.dumps(config))
+        latest = shardsim.run("edited.json")
+    assert len(latest.nodes) == 4
+    assert len(shardsim.load(latest.path.with_suffix(".1.json")).nodes) == 3
+
+
+def test_out_does_not_replace_a_users_file(config):
+    Path("mine.json").write_text("{}")
+    for call in (shardsim.run, shardsim.capacity):
+        with pytest.raises(shardsim.ConfigError, match="overwrite"):
+            call(config, out="mine.json")
+    assert Path("mine.json").read_text() == "{}"
+    assert shardsim.run(config, out="mine.json", overwrite=True).path.name == "mine.json"
+
+
 def test_partition_moves_the_closed_form_share_of_keys():
     # From 4 to 5 nodes, modulo moves 4/5 of the keys and jump 1/5. The tolerance is 5 standard deviations of 10,000
     # keys, so a correct program fails under about one seed in a million.

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
@@ -142,6 +143,9 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
 
 /// The advice as JSON text, for `advise --json`.
 std::string advice_json(const ConfigFile& config, const Advice& advice, const std::string& file);
+
+/// The advice as the argument of format_search_report_file(), for `advise --out`.
+nlohmann::ordered_json advice_report(const ConfigFile& config, const Advice& advice);
 
 /// The text of the config with the recommended changes and the SLO, to be written to `file`.
 std::string format_recommended_config(const ConfigFile& config, const Advice& advice,

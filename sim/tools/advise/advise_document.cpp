@@ -365,6 +365,44 @@ std::string advice_json(const ConfigFile& config, const Advice& advice, const st
   return json_text(all, 1) + "\n";
 }
 
+Json advice_report(const ConfigFile& config, const Advice& advice) {
+  const auto estimate = [](const Estimate& e) {
+    return Json{
+        {"value", json_of_number(e.value)}, {"within", json_of_number(e.within)}, {"letters", ""}};
+  };
+  std::vector<std::string> facts = advice_summary(config, advice).summary_lines();
+  const std::string verdict = advice.best == advice.as_it_is
+                                  ? "No change that was tried is better"
+                                  : "Of the changes that were tried, the best is: " +
+                                        trial_name(advice.trials[advice.best]);
+  facts.push_back("Bottleneck: " + advice.why.cause);
+  Json compared = Json::array();
+  for (const RemedyTrial* t : trials_to_show(advice)) {
+    Json metrics = Json::object();
+    for (std::size_t i = 0; i < t->parts.size(); ++i) {
+      if (advice.objective[i].metric != kFailedShare)
+        metrics[advice.objective[i].metric] = estimate(t->parts[i]);
+    }
+    metrics[kP99] = estimate(t->p99_us);
+    metrics[kErrorRate] = estimate(t->failed);
+    compared.push_back({{"values", {{kPointName, trial_name(*t)}}},
+                        {"runs", t->seeds},
+                        {"metrics", std::move(metrics)}});
+    if (!t->challenge_failure.empty())
+      facts.push_back(trial_name(*t) + " does not hold: " + t->challenge_failure);
+    for (const std::string& price : t->prices) facts.push_back(trial_name(*t) + ": " + price);
+  }
+  if (advice.end == AdviceEnd::stopped || advice.end == AdviceEnd::budget)
+    facts.emplace_back("The search ended early, so a better change may exist");
+  return {{"name", config.name},
+          {"question", "Which changes help most?"},
+          {"answer", verdict},
+          {"facts", facts},
+          {"setup", setup_json(config, advice.first_run)},
+          {"compared", std::move(compared)},
+          {"assessment", caveats_json(*advice.assessment)}};
+}
+
 std::string format_recommended_config(const ConfigFile& config, const Advice& advice,
                                       const std::filesystem::path& file,
                                       const std::vector<std::string>& slo) {

@@ -6,6 +6,7 @@
 
 #include "sim/scenario/registries.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace CLI {  // NOLINT(readability-identifier-naming): the library's own name
 class App;
@@ -13,10 +14,11 @@ class App;
 
 namespace shardsim {
 
-/// What a command runs with: the model registries and the terminal.
+/// What a command runs with: the model registries, the terminal and the rules for its files.
 struct Session {
   const Registries& registries;
   const Terminal& terminal;
+  OutputRules outputs{};
 };
 
 inline void print_document(const Session& session, const Document& document,

@@ -40,8 +40,8 @@ struct CompareArguments : OutputFlags {
         "+5%', and with 4 if the runs cannot tell; repeatable");
     command.add_flag("--force", force,
                      "Compare even if the workloads differ or a result was edited");
-    add_value_option(command, "-o,--out", out, "FILE",
-                     "With measurements: write a data file for `report`");
+    add_output_option(command, "-o,--out", out, "FILE",
+                      "With measurements: write a data file for `report`");
     add_replications_option(command, set, "Seeds for the configs that run first");
     add_selection_options(command, set);
     add_format_option(command);
@@ -77,20 +77,21 @@ std::string run_if_config_and_get_result_path(const Session& session,
   RunArguments a;
   a.config = file;
   a.set = set;
-  a.out = fmt::format("results/compared/{}_{}{}", argument_index,
-                      std::filesystem::path{file}.stem().string(), single ? ".json" : "");
+  a.out = fmt::format("results/compared/{}_{}", argument_index,
+                      std::filesystem::path{file}.stem().string());
   a.alone = true;
   a.add_plugins = false;
   std::ostringstream discarded;
   const Terminal silent = session.terminal.with_streams(discarded, session.terminal.err);
-  run_config({session.registries, silent}, a);
-  return a.out;
+  run_config({session.registries, silent, session.outputs.default_if(true)}, a);
+  return a.out + (single ? ".json" : "");
 }
 
 int compare_to_measurements(const Session& session, const CompareArguments& arguments,
                             const std::string& result, const std::string& measured) {
   if (!arguments.fail_if.empty())
     throw UsageError("--fail-if: applies to results, not to measurements");
+  if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
   const MeasuredComparison c = compare_with_measurements(
       run_if_config_and_get_result_path(session, result, 1, arguments.set), measured);
   if (!arguments.out.empty()) {
@@ -100,8 +101,9 @@ int compare_to_measurements(const Session& session, const CompareArguments& argu
           "add a column with requests/s, or leave out --out",
           measured, c.result));
     }
-    write_atomically(arguments.out, measured_report_file(
-                                        c.curves, std::filesystem::path{measured}.stem().string()));
+    write_output(arguments.out, Output::result,
+                 measured_report_file(c.curves, std::filesystem::path{measured}.stem().string()),
+                 session.outputs);
   }
   arguments.print_document_or_json(session, measured_document(c, arguments.out), measured_json(c));
   return kGood;

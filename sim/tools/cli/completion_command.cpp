@@ -175,6 +175,7 @@ std::string completion_script(const std::string& shell, const CLI::App& program,
   for (const CLI::App* command : program.get_subcommands({})) {
     std::set<std::string> options;
     for (const CLI::Option* o : command->get_options()) {
+      if (o->get_group().empty()) continue;  // hidden
       for (const std::string& name : o->get_lnames()) options.insert("--" + name);
       if (o->get_items_expected_max() == 0) continue;  // a flag
       const std::string type = o->get_type_name();

@@ -34,7 +34,6 @@ struct FitArguments : OutputFlags {
   std::string cpu;
   std::string growth;
   const CLI::App* parsed{};
-  bool overwrite{false};
   bool costs{false};
 
   bool is_given(const char* option) const { return parsed->count(option) > 0; }
@@ -47,9 +46,8 @@ struct FitArguments : OutputFlags {
         "a query or "
         "event log as a table or JSON, an access log, a key list, a follower graph or a video "
         "catalog; or YCSB workload files; or one or more files with measurements of your database");
-    add_value_option(command, "-o,--out", out, "PATH",
-                     "The config to write [the file's name with .json, here]");
-    command.add_flag("--overwrite", overwrite, "Replace an existing config");
+    add_output_option(command, "-o,--out", out, "PATH",
+                      "The config to write [the file's name with .json, here]");
     add_value_option(command, "--system", columns.system, "NAME",
                      "The system to model, such as orders [by the column names, or else table]");
     add_value_option(
@@ -107,15 +105,11 @@ std::string default_output_config_path(const std::string& data_file) {
 }
 
 /// The path of the config to write. Throws UsageError if it must not be replaced.
-std::string checked_output_config_path(const FitArguments& arguments) {
+std::string checked_output_config_path(const Session& session, const FitArguments& arguments) {
   std::string config =
       arguments.out.empty() ? default_output_config_path(arguments.files[0]) : arguments.out;
   for (const std::string& file : arguments.files) protect_input_file(std::filesystem::path{file});
-  check_writable(config);
-  if (!arguments.overwrite && std::filesystem::exists(config)) {
-    throw UsageError(
-        fmt::format("{}: the file exists; --overwrite replaces it, and -o names another", config));
-  }
+  check_output(config, Output::fitted_config, session.outputs);
   return config;
 }
 
@@ -151,7 +145,8 @@ int calibrate_config_from_measurements(const Session& session, const FitArgument
                          "the calibration of one server from measurements");
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
   CostChoices choices{.cores = arguments.measured.cores, .quiet = arguments.quiet};
-  choices.config = checked_output_config_path(arguments);
+  choices.config = checked_output_config_path(session, arguments);
+  choices.outputs = session.outputs;
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   if (const SystemKind* system = system_by_name(arguments.columns.system, session.registries))
     choices.system = system->name;
@@ -175,13 +170,14 @@ int calibrate_config_from_measurements(const Session& session, const FitArgument
   return kGood;
 }
 
-FitChoices checked_fit_choices(const FitArguments& arguments) {
+FitChoices checked_fit_choices(const Session& session, const FitArguments& arguments) {
   FitChoices choices = arguments.workload;
   choices.has_given_nodes = arguments.is_given("--nodes");
   choices.product = product_by_name(arguments.product);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   if (choices.nodes == 0) throw UsageError("--nodes: must be above 0");
-  choices.config = checked_output_config_path(arguments);
+  choices.config = checked_output_config_path(session, arguments);
+  choices.outputs = session.outputs;
   return choices;
 }
 
@@ -201,7 +197,7 @@ bool fit_config_to_sql(const Session& session, const FitArguments& arguments) {
   request.cpu = arguments.cpu;
   request.growth = arguments.growth;
   if (arguments.is_given("--cores")) request.cores = arguments.measured.cores;
-  request.choices = [&] { return checked_fit_choices(arguments); };
+  request.choices = [&] { return checked_fit_choices(session, arguments); };
   request.print = [&](const Document& d) { print_document(session, d, arguments.verbosity()); };
   return advisor::fit_inputs(request, session.terminal, session.registries);
 }
@@ -214,7 +210,7 @@ int fit_config_to_ycsb(const Session& session, const FitArguments& arguments) {
                           "--operation", "--order-id", "--whole", "--replay", "--names", "--costs",
                           "--latency", "--cores", "--cpu", "--growth", "--writes"},
                          "a YCSB workload file");
-  const FitChoices choices = checked_fit_choices(arguments);
+  const FitChoices choices = checked_fit_choices(session, arguments);
   print_document(session, write_ycsb_config(arguments.files, choices, session.registries),
                  arguments.verbosity());
   return kGood;
@@ -241,7 +237,7 @@ int run_fit_command(const Session& session, const FitArguments& arguments) {
   const Registries& registries = session.registries;
   if (registries.look_at_file == nullptr) throw UsageError("fit: this program can't read files");
   const SystemKind* system = system_by_name(arguments.columns.system, registries);
-  FitChoices choices = checked_fit_choices(arguments);
+  FitChoices choices = checked_fit_choices(session, arguments);
   choices.file = arguments.files[0];
   choices.whole = parse_positive_option(arguments.whole, "--whole", &parse_duration);
   if (choices.replay && choices.whole && choices.rate) {

@@ -54,11 +54,17 @@ constexpr const char* kExamples = R"(Examples:
 Exit status: 0 success; 1 the run failed; 2 bad usage or config; 3 an expectation or --fail-if failed;
 4 --fail-if is undecided.)";
 
-/// Handles two conventions that CLI11 lacks. After "--" all arguments are files, even
-/// if their names begin with a dash. And `help` and `version` mean --help and --version.
+/// Handles the conventions that CLI11 lacks. After "--" all arguments are files, even
+/// if their names begin with a dash. "--out=" has an empty value, not the next argument. And `help`
+/// and `version` mean --help and --version.
 void normalize_arguments(std::vector<std::string>& arguments) {
   if (!arguments.empty() && (arguments[0] == "help" || arguments[0] == "version")) {
     arguments[0].insert(0, "--");
+  }
+  for (auto word = arguments.begin(); word != arguments.end() && *word != "--"; ++word) {
+    if (!word->starts_with("--") || word->find('=') != word->size() - 1) continue;
+    word->pop_back();
+    word = arguments.emplace(word + 1);
   }
   const auto mark = std::ranges::find(arguments, "--");
   if (mark == arguments.end()) return;
@@ -211,7 +217,8 @@ int parse_and_run(std::vector<std::string> arguments, Registries registries, Ter
   KeyNames key_names{names_option != nullptr && !names_option->empty() && names_option->as<bool>()};
   terminal.key_names = registries.key_names = &key_names;
   const PluginSet with_plugins{plugins, std::move(registries)};
-  const int status = runs[command->get_name()]({with_plugins.registries(), terminal});
+  const int status = runs[command->get_name()](
+      {with_plugins.registries(), terminal, output_rules(*command, terminal)});
   terminal.out.flush();
   // Output to a full disk or a closed pipe is an error, even if the command succeeded.
   if (!terminal.out) return fail_with_message(terminal, "the output can't be written", kRunFailed);

@@ -55,7 +55,8 @@ void print_options(const CLI::App& command, std::ostream& out) {
   for (const bool arguments : {true, false}) {
     for (const CLI::Option* o : command.get_options()) {
       const bool inherited = o == command.get_help_ptr() && command.get_parent() != nullptr;
-      if (o->get_positional() == arguments && !inherited) print_option(*o, out);
+      if (o->get_positional() == arguments && !inherited && !o->get_group().empty())
+        print_option(*o, out);
     }
   }
 }

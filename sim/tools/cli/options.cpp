@@ -169,12 +169,34 @@ void add_budget_option(CLI::App& command, std::optional<double>& max_simulated_r
   command.add_option_function<std::string>("--budget", read, help)->type_name("N");
 }
 
+void add_output_option(CLI::App& command, const char* names, std::string& path,
+                       const char* placeholder, const std::string& help) {
+  add_value_option(command, names, path, placeholder, help)->check([](const std::string& text) {
+    return text.empty() ? "needs a path" : "";
+  });
+  if (command.get_option_no_throw("--overwrite") != nullptr) return;
+  command.add_flag("--overwrite")
+      ->description("Replace files that are not earlier output of this command");
+  // The Python package chooses its own default paths. A single result gets the extension .json.
+  command.add_flag("--out-is-default")->group("");
+}
+
+OutputRules output_rules(const CLI::App& command, const Terminal& terminal) {
+  const auto is_set = [&](const char* name) {
+    const CLI::Option* flag = command.get_option_no_throw(name);
+    return flag != nullptr && !flag->empty() && flag->as<bool>();
+  };
+  return {.is_default = is_set("--out-is-default"),
+          .overwrite = is_set("--overwrite"),
+          .note = [&](const std::string& note) { print_message(terminal, "note: " + note); }};
+}
+
 void add_report_option(CLI::App& command, std::string& file) {
-  add_value_option(command, "-o,--out", file, "FILE", "Also write a file that `report` can chart");
+  add_output_option(command, "-o,--out", file, "FILE", "Also write a file that `report` can chart");
 }
 
 void add_trace_option(CLI::App& command, std::string& file) {
-  add_value_option(
+  add_output_option(
       command, "--trace-out", file, "FILE",
       "Write a trace of the slowest requests and a random sample, for ui.perfetto.dev");
 }

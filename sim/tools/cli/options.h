@@ -82,6 +82,12 @@ void add_objective_option(CLI::App& command, std::vector<std::string>& objective
 void add_budget_option(CLI::App& command, std::optional<double>& max_simulated_requests,
                        const char* help);
 
+/// Adds an option for a path that the command writes and, with the first such option, --overwrite.
+void add_output_option(CLI::App& command, const char* names, std::string& path,
+                       const char* placeholder, const std::string& help);
+/// The rules that the options of a parsed command give; notes go to the terminal.
+OutputRules output_rules(const CLI::App& command, const Terminal& terminal);
+
 /// Adds --out, for a file that `report` can chart.
 void add_report_option(CLI::App& command, std::string& file);
 

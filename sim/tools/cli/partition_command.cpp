@@ -179,10 +179,10 @@ struct PartitionArguments : OutputFlags {
     add_value_option(command, "--over", over, "OPTION=V,V,...",
                      "Compare the values of an option: nodes=10,100; repeatable");
     add_replications_option(command, set, "Average over this many seeds [1]");
-    add_value_option(
+    add_output_option(
         command, "-o,--out", out, "PATH",
         "Write a result file, or a folder of several, which `report` draws and `run` repeats");
-    add_value_option(command, "--csv", csv, "DIR", "Write the tables as CSV");
+    add_output_option(command, "--csv", csv, "DIR", "Write the tables as CSV");
     add_names_option(command);
     add_jobs_option(command, jobs, "Threads [one per core]");
     add_verbose_option(command, verbose);
@@ -292,9 +292,9 @@ bool any_strategy_takes_hash(const Registries& registries, const ConfigFile& con
 /// Runs one point after the other, since each uses all threads.
 int sweep_placement_study(const Session& session, const PartitionArguments& arguments,
                           const ConfigFile& config) {
-  const auto path_in = [](const std::filesystem::path& folder, const std::filesystem::path& name) {
-    return folder.empty() ? folder : folder / name;
-  };
+  check_sweep_tables(config, arguments.csv, session.outputs);
+  std::optional<ResultFolder> folder;
+  if (!arguments.out.empty()) folder.emplace(arguments.out, config, session.outputs);
   ProgressBar progress{session.terminal, arguments.quiet};
   progress.expect({.faster = "fewer --keys, --strategies or --seeds"});
   std::vector<Result> results;
@@ -303,12 +303,15 @@ int sweep_placement_study(const Session& session, const PartitionArguments& argu
   for (std::size_t i = 0; i < config.runs(); ++i) {
     single.points = {config.points[i]};
     single.first = std::make_shared<Scenario>(config.scenario(i));
-    const std::filesystem::path name = result_name(config, i);
+    SingleRunStore store{.rules = session.outputs};
+    if (!arguments.csv.empty())
+      store.csv = std::filesystem::path{arguments.csv} / point_name(config, i);
     const auto show_progress = [&](const RunnerProgress& p) {
       progress.show((static_cast<double>(i) + p.share) / static_cast<double>(config.runs()), 0);
     };
-    SingleRun run = Runner{{.jobs = arguments.jobs, .progress = show_progress}}.run(
-        single, {.file = path_in(arguments.out, name), .csv = path_in(arguments.csv, name.stem())});
+    SingleRun run = Runner{{.jobs = arguments.jobs, .progress = show_progress}}.run(single, store);
+    run.result.config_folder = config.folder_from(arguments.out);
+    if (folder) folder->write(result_name(config, i), result_text(run.result));
     if (run.write_error) throw *run.write_error;
     if (arguments.json) {
       json.push_back({{"point", selection_json(config.points[i].values)},
@@ -322,10 +325,12 @@ int sweep_placement_study(const Session& session, const PartitionArguments& argu
   // The table is the summary, so --quiet prints it too.
   OutputFlags{.json = arguments.json, .verbose = arguments.verbose}.print_document_or_json(
       session, doc, json);
-  if (arguments.out.empty()) return kGood;
-  // The sweep reuses the stored results, and adds their index and summary.
+  if (!folder) return kGood;
+  folder.reset();  // a sweep resumes from the stored results, and adds their index and summary
   const std::string error =
-      execute_sweep(config, {.folder = arguments.out, .jobs = arguments.jobs}).error;
+      execute_sweep(config,
+                    {.folder = arguments.out, .jobs = arguments.jobs, .outputs = session.outputs})
+          .error;
   if (!error.empty()) throw RunError(error);
   return kGood;
 }
@@ -348,7 +353,9 @@ int compare_placement_strategies(const Session& session, const PartitionArgument
   progress.expect({.faster = "fewer --keys or --strategies"});
   const auto show_progress = [&](const RunnerProgress& p) { progress.show(p.share, 0); };
   const SingleRun run = Runner{{.jobs = arguments.jobs, .progress = show_progress}}.run(
-      config, {.file = arguments.out, .csv = arguments.csv});
+      config, {.file = arguments.out + (session.outputs.is_default ? ".json" : ""),
+               .csv = arguments.csv,
+               .rules = session.outputs});
   progress.clear();
   const Result& result = run.result;
   if (arguments.json) {

@@ -41,8 +41,8 @@ struct ReportArguments {
         .add_option("results", results,
                     "Result files, sweep folders, --out files of searches, or folders of these")
         ->type_name("");
-    add_value_option(command, "-o,--out", out, "PATH",
-                     "The file [report.html, .md or .tex], or the atlas folder [atlas]");
+    add_output_option(command, "-o,--out", out, "PATH",
+                      "The file [report.html, .md or .tex], or the atlas folder [atlas]");
     add_value_option(command, "--format", format, "WORD",
                      "markdown: the record, with its chart as an SVG file; latex: a sweep's table")
         ->check(CLI::IsMember({"markdown", "latex"}));
@@ -56,15 +56,15 @@ struct ReportArguments {
         ->delimiter(',');
     add_value_option(command, "--only", choice.only, "SETTING=VALUE",
                      "Chart or tabulate only the points with these values");
-    add_value_option(command, "--figures", figures, "DIR",
-                     "Write the charts as SVG files; HTML only with --out");
+    add_output_option(command, "--figures", figures, "DIR",
+                      "Write the charts as SVG files; HTML only with --out");
     command.add_flag("--pdf", pdf, "With --figures: also write PDF files");
     command.add_flag("--paper", paper,
                      "With --figures: a sweep's chart, or a run's load by node, for a paper");
     command.add_flag("--narrow", narrow, "With --figures: all charts 3.5 inches wide, with titles")
         ->excludes("--paper");
-    add_value_option(command, "--data", data, "FILE",
-                     "Write the report's data as JSON; HTML only with --out");
+    add_output_option(command, "--data", data, "FILE",
+                      "Write the report's data as JSON; HTML only with --out");
     command.add_flag("--atlas", atlas,
                      "Build a site with the stored results of all built-in scenarios");
     command.add_flag(
@@ -78,8 +78,9 @@ int write_scenario_catalog(const Session& session, const ReportArguments& argume
     throw UsageError("report: --atlas shows the built-in scenarios and takes only --out");
   }
   const std::filesystem::path folder = arguments.out.empty() ? "atlas" : arguments.out;
-  check_writable(folder / "index.html");
-  for (const std::string& config : write_scenario_html_pages(folder, session.registries)) {
+  check_output(folder / "index.html", Output::page, session.outputs);
+  for (const std::string& config :
+       write_scenario_html_pages(folder, session.registries, session.outputs)) {
     print_message(session.terminal, fmt::format("warning: left out: {}: has no reference result; "
                                                 "results/reference/make --missing writes it",
                                                 config));
@@ -93,9 +94,9 @@ int write_laboratory_report(const Session& session, const ReportArguments& argum
     throw UsageError("report: --laboratory takes only --out; reports of `partition` include it");
   }
   const std::string out = arguments.out.empty() ? "laboratory.html" : arguments.out;
-  check_writable(out);
+  check_output(out, Output::page, session.outputs);
   require_laboratory_wasm_module();
-  write_atomically(out, render_html_report("{}", true));
+  write_output(out, Output::page, render_html_report("{}", true), session.outputs);
   print_document(session, Document{}.verbatim("Laboratory: " + out));
   return kGood;
 }
@@ -179,23 +180,28 @@ int write_report(const Session& session, const ReportArguments& arguments) {
   std::string out = arguments.out;
   if (out.empty()) out = markdown ? "report.md" : latex ? "report.tex" : "report.html";
   // Building the page can take a minute, so the path is checked first.
-  if (page) check_writable(out);
+  const Output kind = markdown ? Output::markdown : latex ? Output::latex : Output::page;
+  if (page) check_output(out, kind, session.outputs);
   if (!arguments.data.empty()) {
-    write_atomically(arguments.data, report_json(data));
+    check_output(arguments.data, Output::report_data, session.outputs);
+    write_output(arguments.data, Output::report_data, report_json(data), session.outputs);
     print("Data: " + arguments.data);
   }
   const std::filesystem::path figures{arguments.figures};
   if (!figures.empty()) check_writable(figures / "figure.svg");
-  const FigureFiles files{
-      .pdf = arguments.pdf, .narrow = arguments.narrow, .paper = arguments.paper};
+  const FigureFiles files{.pdf = arguments.pdf,
+                          .narrow = arguments.narrow,
+                          .paper = arguments.paper,
+                          .outputs = session.outputs};
   std::vector<std::string> charts;
   if (markdown) {
     charts = write_markdown_report(with_charts, out, figures, files);
   } else if (latex) {
-    write_atomically(out, latex_tables_of_report(report["sections"], arguments.choice));
+    write_output(out, kind, latex_tables_of_report(report["sections"], arguments.choice),
+                 session.outputs);
   } else if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
-    write_atomically(out, render_html_report(with_charts, placements));
+    write_output(out, kind, render_html_report(with_charts, placements), session.outputs);
   }
   if (page) print((latex ? "Table: " : "Report: ") + out);
   if (!figures.empty()) {

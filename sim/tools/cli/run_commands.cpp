@@ -40,8 +40,9 @@ void RunArguments::add_options(CLI::App& command) {
   command.add_flag("--quick", quick,
                    "Run only the cells of a scorecard that decide its recommendation");
   add_replications_option(command, set, "Seeds per point [the config's replications]");
-  add_value_option(command, "-o,--out", out, "PATH",
-                   "The result file, or the result folder of a sweep [results/NAME]");
+  add_output_option(command, "-o,--out", out, "PATH",
+                    "The result file, or the result folder of a sweep; replaces an earlier result "
+                    "[results/NAME, whose earlier result moves to results/NAME.1]");
   add_value_option(
       command, "--rank-by", rank_by, "METRIC",
       "Rank designs by this metric, such as p99, errors or ops.get.p50 "
@@ -60,11 +61,11 @@ void RunArguments::add_options(CLI::App& command) {
   command.add_flag("--json", json, "Print the result as JSON instead of a summary");
   command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
   command.option_defaults()->group("Further options");
-  add_value_option(command, "--csv", csv, "DIR", "Also write the tables as CSV files");
+  add_output_option(command, "--csv", csv, "DIR", "Also write the tables as CSV files");
   add_names_option(command);
   add_jobs_option(command, jobs,
                   "Threads for a sweep [one per core; one per process under mpirun]");
-  command.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");
+  command.add_flag("--fresh", fresh, "Rerun points whose results are cached");
   command.add_flag("--alone", alone,
                    "Under mpirun or srun, do not share the sweep with the other tasks");
   command.add_flag("--yes", yes, "Allow a sweep of more than 100000 runs");

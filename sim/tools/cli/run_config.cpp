@@ -21,8 +21,6 @@
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/config/size_units.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/runs/kept_results.h"
-#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
@@ -74,23 +72,6 @@ void reject_max_throughput_under_challenges(const ConfigFile& config) {
       fmt::format("{}: challenges run at the configured rate, and measure no max throughput; "
                   "`shardsim capacity` finds the highest rate at which each design holds",
                   config.name));
-}
-
-/// What has become of the results that were in the folder before a sweep.
-std::vector<std::string> earlier_results_lines(const std::filesystem::path& folder,
-                                               const SweepResult& sweep) {
-  std::vector<std::string> lines;
-  if (sweep.replaced_other_settings)
-    lines.emplace_back(
-        "Replaced: a sweep of other settings or another model (another --out keeps both)");
-  for (const auto& [label, kept] : {std::pair{"Whole sweep", whole_sweep_in(folder)},
-                                    {"Wider selection", wider_selection_in(folder)}}) {
-    if (kept.empty()) continue;
-    lines.push_back(fmt::format("{}{}: {}", label,
-                                have_same_settings(kept, folder) ? "" : ", of other settings",
-                                (kept / "").string()));
-  }
-  return lines;
 }
 
 int exit_status_for_verdicts(const std::vector<Verdict>& verdicts) {
@@ -149,13 +130,13 @@ class ConfigRun {
     }
     // Rerunning a result file does not overwrite it, so that a difference stays visible.
     const bool keep = !config_.earlier_metrics || !arguments_.out.empty();
-    if (keep && arguments_.out.empty()) refuse_to_replace_foreign_result(file);
     ProgressBar progress{terminal_, arguments_.quiet};
     progress.expect(cost_.time);
     LiveLoad live{terminal_};
     const Scenario& scenario = *config_.first;
     NotableRequests notable = requests_to_trace(scenario);
-    SingleRunStore store{.file = keep ? file : "", .csv = arguments_.csv};
+    SingleRunStore store{
+        .file = keep ? file : "", .csv = arguments_.csv, .rules = session_.outputs};
     if (!arguments_.trace_out.empty()) store.observer = &notable;
     if (arguments_.live) {
       store.progress = [&](const RunProgress& p) {
@@ -187,17 +168,13 @@ class ConfigRun {
       finished.answer = authored.empty() ? run_summary_text(finished, slo) : authored;
     };
     const auto show_progress = [&](const RunnerProgress& p) { progress.show(p.share, p.requests); };
-    const auto [result, unwritten, replaced] =
+    const auto [result, unwritten] =
         Runner{{.jobs = arguments_.jobs, .progress = show_progress}}.run(config_, store);
 
-    std::string where = !keep ? "Not written: the earlier result stays (--out PATH writes one)"
-                        : unwritten ? kNotWritten
-                                    : "Result: " + file.string();
-    if (replaced) {
-      where += ", replacing a result of other settings";
-      if (arguments_.out.empty()) where += " (--out keeps both)";
-      if (arguments_.quiet || is_output_for_programs()) print_message(terminal_, "note: " + where);
-    }
+    const std::string where = !keep
+                                  ? "Not written: the earlier result stays (--out PATH writes one)"
+                              : unwritten ? kNotWritten
+                                          : "Result: " + file.string();
     const Document files = Document{}.verbatim(where).verbatim(write_requested_trace(notable));
 
     if (arguments_.json) {
@@ -234,8 +211,6 @@ class ConfigRun {
   /// Returns nullopt if another MPI or Slurm task prints the output.
   std::optional<int> run_whole_sweep() {
     const std::filesystem::path folder = checked_sweep_output_folder();
-    if (!arguments_.csv.empty())
-      check_writable(std::filesystem::path{arguments_.csv} / "operations.csv");
     if (!arguments_.fresh) warn_if_model_version_differs(folder);
     const nlohmann::ordered_json stored_options =
         arguments_.fresh ? nullptr : stored_scaling_options(folder);
@@ -303,10 +278,6 @@ class ConfigRun {
         verbosity_ == Verbosity::normal)
       where += " (--verbose shows all assumptions and cells)";
     Document files = Document{}.verbatim(where);
-    for (const std::string& line : earlier_results_lines(folder, sweep)) {
-      files.verbatim(line);
-      if (arguments_.quiet || is_output_for_programs()) print_message(terminal_, "note: " + line);
-    }
     const nlohmann::ordered_json options =
         sweep.error.empty() ? scaling_options_of(ranked, folder, stored_options) : nullptr;
     std::string summary;
@@ -390,15 +361,6 @@ class ConfigRun {
       throw UsageError(
           fmt::format("{}: is a file; the results of a sweep go into a folder", folder.string()));
     }
-    // If the results' names differ, none identifies the sweep.
-    if (std::ranges::count(config_.swept_settings(), "/name") > 0) return folder;
-    const std::string other = scenario_name_in_folder(folder, result_names(config_));
-    if (!other.empty() && other != config_.name) {
-      throw UsageError(fmt::format(
-          "{}: has the results of \"{}\", which those of \"{}\" would replace; --out names "
-          "another folder",
-          folder.string(), other, config_.name));
-    }
     return folder;
   }
 
@@ -408,13 +370,19 @@ class ConfigRun {
       progress.show(p.share, p.requests,
                     fmt::format("{} of {}{}", p.done + p.failed, p.total, failed));
     };
+    OutputRules outputs = session_.outputs;
+    outputs.note = [this, &progress](const std::string& note) {
+      progress.clear();
+      session_.outputs.note(note);
+    };
     return {.folder = folder,
             .csv = arguments_.csv,
             .jobs = arguments_.jobs,
             .fresh = arguments_.fresh,
             .merge = arguments_.merge,
             .progress = show,
-            .point_costs = cost_.points};
+            .point_costs = cost_.points,
+            .outputs = std::move(outputs)};
   }
 
   /// Prints the errors of all runs and returns the exit status for them.
@@ -480,7 +448,8 @@ class ConfigRun {
 
   /// The path of --out, or the default with this extension.
   std::filesystem::path output_path(const char* extension) const {
-    if (!arguments_.out.empty()) return arguments_.out;
+    if (!arguments_.out.empty())
+      return arguments_.out + (session_.outputs.is_default ? extension : "");
     return std::filesystem::path{"results"} / (file_name(config_.name) + extension);
   }
 
@@ -495,7 +464,8 @@ class ConfigRun {
   /// Returns the output line that names the trace; empty without --trace-out.
   std::string write_requested_trace(const NotableRequests& requests) const {
     if (arguments_.trace_out.empty()) return {};
-    return write_trace(terminal_, config_, requests, arguments_.trace_out, arguments_.quiet);
+    return write_trace(terminal_, config_, requests, arguments_.trace_out, session_.outputs,
+                       arguments_.quiet);
   }
 
   const Session& session_;
@@ -553,9 +523,11 @@ int run_config(const Session& session, const RunArguments& given) {
         a.config));
   }
   print_settings_without_effect(session.terminal, config, a.quiet);
-  if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out);
+  if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out, session.outputs);
   if (a.live) require_single_run_config(config, "--live");
-  return ConfigRun{session, a, config}.run(is_rerun ? file : "");
+  const Session with_rules{session.registries, session.terminal,
+                           session.outputs.default_if(given.out.empty())};
+  return ConfigRun{with_rules, a, config}.run(is_rerun ? file : "");
 }
 
 }  // namespace shardsim

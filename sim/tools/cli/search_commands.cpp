@@ -53,6 +53,7 @@ struct CapacityArguments : SearchArguments {
   bool fewest_nodes{};
   bool quick{};
   std::string out;
+  std::string json_out;  ///< the file for the output of --json, which the Python package loads
 
   CapacityArguments() : SearchArguments(0) {}  // the default depends on the config
   void add_options(CLI::App& command) {
@@ -72,6 +73,7 @@ struct CapacityArguments : SearchArguments {
     add_overrides(command, set, seed);
     add_over_option(command, over);
     add_report_option(command, out);
+    command.add_option("--json-out", json_out)->group("");
     add_search_options(command, "Seeds per design [5; with challenges, as in `run`]");
   }
 };
@@ -203,7 +205,9 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   if (!arguments.tolerance.empty())
     options.tolerance = parse_tolerance_option(arguments.tolerance, config);
   options.objective = slo_from_option_or_config(arguments.objective, config);
-  if (!arguments.out.empty()) check_writable(arguments.out);
+  for (const std::string& file : {arguments.out, arguments.json_out}) {
+    if (!file.empty()) check_output(file, Output::result, session.outputs);
+  }
   print_settings_without_effect(session.terminal, config, arguments.quiet);
   ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
@@ -223,10 +227,13 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   const Capacities found = capacities(config, options);
   const Document doc = capacity_document(config, found, options);
   const nlohmann::ordered_json json = capacity_json(config, found, options, doc.summary_lines());
-  if (!arguments.out.empty())
-    write_atomically(arguments.out,
-                     format_capacity_result_for_report(config, found, options, json));
   progress.clear();
+  if (!arguments.out.empty()) {
+    write_output(arguments.out, Output::result,
+                 format_capacity_result_for_report(config, found, options, json), session.outputs);
+  }
+  if (!arguments.json_out.empty())
+    write_output(arguments.json_out, Output::result, json_text(json, 1) + "\n", session.outputs);
   if (is_on_screen) {
     const std::string further = further_searches_document(found).render(t);
     if (!further.empty()) t.out << "\n" << further;
@@ -327,7 +334,7 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& give
   options.jobs = arguments.jobs;
   print_settings_without_effect(session.terminal, config, arguments.quiet);
   if (!arguments.metric.empty()) options.metric = resolve_metric_pointer(arguments.metric);
-  if (!arguments.out.empty()) check_writable(arguments.out);
+  if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
   ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
   std::optional<BreakevenOptions> second;
@@ -337,7 +344,8 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& give
   const BreakevenMap map = find_crossover_grid(load, options, second);
   progress.clear();
   if (!arguments.out.empty())
-    write_atomically(arguments.out, format_search_report_file(breakeven_report(config, map)));
+    write_output(arguments.out, Output::result,
+                 format_search_report_file(breakeven_report(config, map)), session.outputs);
   arguments.print_document_or_json(session, breakeven_document(config, map), breakeven_json(map));
   print_caveats_beside_tables(session.terminal, caveats_document(*map.assessment),
                               arguments.verbosity());
@@ -347,6 +355,7 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& give
 struct AdviseArguments : SearchArguments {
   std::vector<std::string> objective;  ///< the SLO; empty for that of the config
   std::string write;                   ///< the file for the best config; empty for the default
+  std::string out;                     ///< the file for `report`; empty for none
   std::optional<double> budget;
 
   AdviseArguments() : SearchArguments(10) {}
@@ -355,8 +364,9 @@ struct AdviseArguments : SearchArguments {
     add_objective_option(command, objective, "errors below 0.1% and 20% headroom");
     add_overrides(command, set, seed);
     add_over_option(command, over);
-    add_value_option(command, "--write", write, "PATH",
-                     "Where to write the best config [results/NAME_advised.json]");
+    add_output_option(command, "--write", write, "PATH",
+                      "Where to write the best config [results/NAME_advised.json]");
+    add_report_option(command, out);
     add_budget_option(command, budget,
                       "Stop after this many simulated requests [about half a minute]");
     add_names_option(command);
@@ -383,7 +393,13 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
                         .budget = arguments.budget.value_or(0)};
   std::filesystem::path path{arguments.write};
   if (path.empty()) path = std::filesystem::path{"results"} / (config.name + "_advised.json");
-  check_writable(path);
+  check_output(path, Output::advised_config, session.outputs);
+  if (!arguments.out.empty()) {
+    check_output(arguments.out, Output::result, session.outputs);
+    if (path.lexically_normal() == std::filesystem::path{arguments.out}.lexically_normal() &&
+        !is_device_or_pipe(path))
+      throw UsageError(fmt::format("--out {}: is also the path of the best config", arguments.out));
+  }
   print_settings_without_effect(t, config, arguments.quiet);
   const Verbosity level = arguments.verbosity();
   // If stdout is for programs, the log goes to stderr.
@@ -411,8 +427,13 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   if (advice.best != advice.as_it_is || arguments.json || !arguments.write.empty()) {
     const std::vector<std::string>& slo =
         arguments.objective.empty() ? config.objective : arguments.objective;
-    write_atomically(path, format_recommended_config(config, advice, path, slo));
+    write_output(path, Output::advised_config, format_recommended_config(config, advice, path, slo),
+                 session.outputs);
     file = path.string();
+  }
+  if (!arguments.out.empty()) {
+    write_output(arguments.out, Output::result,
+                 format_search_report_file(advice_report(config, advice)), session.outputs);
   }
   if (arguments.json) {
     t.out << advice_json(config, advice, file);
@@ -456,6 +477,7 @@ constinit const Command commands::advise{
     .examples = R"(Examples:
   shardsim advise popular_keys
   shardsim advise config.json --slo 'ops.get.p99 < 20ms' --write better.json
+  shardsim advise config.json --out advice.json     then: shardsim report advice.json
   shardsim advise config.json --set workload.arrivals.rate=60k/s    at peak load)",
     .add_options = &add_options<AdviseArguments, advise_on_config>,
     .plugins = Command::Plugins::all};

@@ -2,7 +2,6 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
-#include "sim/records/whole_file.h"
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/output/progress.h"
@@ -40,8 +39,9 @@ struct WhyArguments : ConfigArguments {
 int explain_slowest_requests(const Session& session, const WhyArguments& arguments) {
   const Terminal& t = session.terminal;
   const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
-  if (!arguments.trace_out.empty()) validate_trace_output(config, arguments.trace_out);
-  if (!arguments.out.empty()) check_writable(arguments.out);
+  if (!arguments.trace_out.empty())
+    validate_trace_output(config, arguments.trace_out, session.outputs);
+  if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
   print_settings_without_effect(t, config, arguments.quiet);
   const bool on_screen = !arguments.quiet && !arguments.json && t.tables == TableFormat::text;
   ProgressBar progress{t, arguments.quiet};
@@ -58,12 +58,13 @@ int explain_slowest_requests(const Session& session, const WhyArguments& argumen
   std::string trace_line;
   if (!arguments.trace_out.empty()) {
     trace_line = write_trace(session.terminal, config, points.front().requests, arguments.trace_out,
-                             arguments.quiet);
+                             session.outputs, arguments.quiet);
     if (!on_screen && !arguments.quiet && !arguments.json) t.err << trace_line << "\n";
   }
   if (!arguments.out.empty())
-    write_atomically(arguments.out,
-                     format_search_report_file(diagnosis_report(config, points, *assessment)));
+    write_output(arguments.out, Output::result,
+                 format_search_report_file(diagnosis_report(config, points, *assessment)),
+                 session.outputs);
   arguments.print_document_or_json(session,
                                    diagnosis_document(config, points, *assessment, trace_line),
                                    why_json(config, points, *assessment));

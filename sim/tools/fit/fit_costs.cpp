@@ -9,12 +9,12 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
-#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/calibration_warnings.h"
 #include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/fit/measured_system.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/runner.h"
 
 namespace shardsim {
@@ -352,7 +352,7 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
       choices.rate ? choices.rate->per_second : std::round(costs.rate * digits) / digits,
       std::filesystem::path{choices.config}.stem().string(), files);
   const ConfigFile config = config_from_text(text, choices.config, {}, registries);
-  write_atomically(choices.config, text);
+  write_output(choices.config, Output::fitted_config, text, choices.outputs);
 
   Document doc;
   doc.title(files);

@@ -9,6 +9,7 @@
 #include "sim/tools/fit/costs.h"
 #include "sim/tools/measurements/measurements.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace shardsim {
 
@@ -41,6 +42,7 @@ struct CostChoices {
   std::optional<Rate> rate{};  ///< overrides the highest rate that calibration used
   bool quiet{};                ///< skip the check run of the written config
   std::string system{};        ///< whose design problem gets the costs; empty for kv_store
+  OutputRules outputs{};
 };
 
 /// Calibrates request costs and writes a config of one node with them. Returns the costs with their

@@ -16,12 +16,12 @@
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/records/operation_names.h"
-#include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
@@ -437,7 +437,7 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
   const FittedConfig fitted = fitted_config(facts, *system, choices, registries);
   // The generated config is validated first, so that an invalid one is never written.
   const ConfigFile config = config_from_text(fitted.text, choices.config, {}, registries);
-  write_atomically(choices.config, fitted.text);
+  write_output(choices.config, Output::fitted_config, fitted.text, choices.outputs);
   Document doc = scenario_setup_summary(config, {});
   if (!facts.system_reason.empty()) {
     doc.value("System", fmt::format("{}: {}; {}", system->name, facts.system_reason,

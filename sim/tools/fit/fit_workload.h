@@ -11,6 +11,7 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace shardsim {
 
@@ -31,6 +32,7 @@ struct FitChoices {
   bool replay{};                     ///< replay the rows instead of drawing requests
   const DatabaseProduct* product{};  ///< null: the default for the system
   bool has_given_nodes{};
+  OutputRules outputs{};
 };
 
 /// Says how the file's operations map to the system's, or which mix the config assumes instead.

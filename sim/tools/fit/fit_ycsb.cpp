@@ -8,12 +8,12 @@
 #include <filesystem>
 
 #include "sim/config/quantities.h"
-#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/fit/ycsb_workload.h"
 #include "sim/tools/measurements/measurements.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
@@ -84,7 +84,7 @@ Document write_ycsb_config(const std::vector<std::string>& files, const FitChoic
   const std::string text = ycsb_config_text(workload, system, cluster, choices.config);
   // The config is validated first, so that an invalid one is never written.
   const ConfigFile config = config_from_text(text, choices.config, {}, registries);
-  write_atomically(choices.config, text);
+  write_output(choices.config, Output::fitted_config, text, choices.outputs);
 
   Document doc;
   doc.title(fmt::format("{}: a YCSB workload", fmt::join(files, ", ")))

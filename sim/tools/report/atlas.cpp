@@ -74,7 +74,8 @@ struct ScenarioCatalogPage {
 }  // namespace
 
 std::vector<std::string> write_scenario_html_pages(const std::filesystem::path& folder,
-                                                   const Registries& registries) {
+                                                   const Registries& registries,
+                                                   const OutputRules& rules) {
   const std::vector<GalleryRow> gallery = published_value_rows(registries);
   std::vector<ScenarioCatalogPage> pages;
   std::vector<std::string> missing;
@@ -127,8 +128,13 @@ std::vector<std::string> write_scenario_html_pages(const std::filesystem::path& 
   const auto write = [&](const std::string& file, Json sections) {
     Json data{{"site", site}, {"file", file}, {"sections", std::move(sections)}};
     if (file == "index.html") data["published"] = published;
-    write_atomically(folder / file, render_html_report(json_text(data), file == "laboratory.html"));
+    write_output(folder / file, Output::page,
+                 render_html_report(json_text(data), file == "laboratory.html"), rules);
   };
+  for (const char* file : {"index.html", "laboratory.html"})
+    check_replaceable(folder / file, Output::page, rules);
+  for (const ScenarioCatalogPage& page : pages)
+    check_replaceable(folder / (page.folder + ".html"), Output::page, rules);
   write("index.html", std::move(featured));
   write("laboratory.html", Json::array());
   for (ScenarioCatalogPage& page : pages) write(page.folder + ".html", std::move(page.sections));

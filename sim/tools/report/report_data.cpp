@@ -22,7 +22,6 @@
 #include "sim/tools/report/report_scorecard.h"
 #include "sim/tools/report/report_section.h"
 #include "sim/tools/runs/event_effects.h"
-#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
@@ -350,8 +349,8 @@ class ReportReader {
       read_or_record_error(path, [&] { add_file(path); });
     } else if (is_sweep_folder(path)) {
       read_or_record_error(path, [&] { add_sweep(path); });
-      for (const std::filesystem::path& kept : {wider_selection_in(path), whole_sweep_in(path)}) {
-        if (!kept.empty()) add(kept.string());
+      for (const std::filesystem::path& inner : visible_entries_in(path)) {
+        if (is_sweep_folder(inner)) add(inner.string());
       }
     } else {
       add_folder(path);
@@ -430,7 +429,8 @@ class ReportReader {
     return load_results(path);
   }
 
-  void add_folder(const std::string& folder) {
+  /// Its subfolders and JSON files, sorted.
+  static std::vector<std::filesystem::path> visible_entries_in(const std::string& folder) {
     std::vector<std::filesystem::path> paths;
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{folder, error}) {
@@ -438,6 +438,11 @@ class ReportReader {
       if (entry.is_directory(error) || entry.path().extension() == ".json") paths.push_back(entry);
     }
     std::ranges::sort(paths);
+    return paths;
+  }
+
+  void add_folder(const std::string& folder) {
+    const std::vector<std::filesystem::path> paths = visible_entries_in(folder);
     for (const std::filesystem::path& path : paths) add(path.string());
     if (has_unfinished_sweep(folder))
       left_out_.push_back(folder + ": the rest of an unfinished sweep; rerun it to complete it");

@@ -127,7 +127,7 @@ nlohmann::json run_figure_program(const std::string& data, const nlohmann::order
 /// Writes charts into `folder`, and then the Markdown file unless its path is empty.
 std::vector<std::string> write_charts_and_markdown(const std::string& data,
                                                    const std::filesystem::path& folder,
-                                                   FigureFiles files, bool all_charts,
+                                                   const FigureFiles& files, bool all_charts,
                                                    const std::filesystem::path& markdown) {
   if (files.pdf && !run_program({"rsvg-convert", "--version"})) {
     throw RunError(
@@ -139,17 +139,28 @@ std::vector<std::string> write_charts_and_markdown(const std::string& data,
                                                                                   : "wide"},
                                                          {"all", all_charts},
                                                          {"report", markdown.string()}});
+  const auto stem_of = [&](const nlohmann::json& chart) {
+    return (folder / chart.at("name").get<std::string>()).string();
+  };
+  for (const nlohmann::json& chart : drawn.at("charts")) {
+    check_replaceable(stem_of(chart) + ".svg", Output::svg, files.outputs);
+    if (files.pdf) check_replaceable(stem_of(chart) + ".pdf", Output::pdf, files.outputs);
+  }
   std::vector<std::string> written;
   for (const nlohmann::json& chart : drawn.at("charts")) {
-    const std::string stem = (folder / chart.at("name").get<std::string>()).string();
-    write_atomically(written.emplace_back(stem + ".svg"), chart.at("svg").get<std::string>());
+    const std::string stem = stem_of(chart);
+    write_output(written.emplace_back(stem + ".svg"), Output::svg,
+                 chart.at("svg").get<std::string>(), files.outputs);
     if (!files.pdf) continue;
     const std::optional<FinishedProgram> pdf = run_program(
         {"rsvg-convert", "--format=pdf", std::filesystem::absolute(written.back()).string()});
     if (!pdf || !pdf->succeeded) throw RunError(written.back() + ": can't be converted to PDF");
-    write_atomically(written.emplace_back(stem + ".pdf"), pdf->output);
+    write_output(written.emplace_back(stem + ".pdf"), Output::pdf, pdf->output, files.outputs);
   }
-  if (!markdown.empty()) write_atomically(markdown, drawn.at("markdown").get<std::string>());
+  if (markdown.empty()) return written;
+  write_output(markdown, Output::markdown,
+               fmt::format("{}\n{}\n", drawn.at("markdown").get<std::string>(), kMarkdownSignature),
+               files.outputs);
   return written;
 }
 
@@ -185,14 +196,14 @@ std::string render_html_report(const std::string& data, bool laboratory) {
 }
 
 std::vector<std::string> write_svgs(const std::string& data, const std::filesystem::path& folder,
-                                    FigureFiles files) {
+                                    const FigureFiles& files) {
   return write_charts_and_markdown(data, folder, files, true, {});
 }
 
 std::vector<std::string> write_markdown_report(const std::string& data,
                                                const std::filesystem::path& file,
                                                const std::filesystem::path& chart_folder,
-                                               FigureFiles files) {
+                                               const FigureFiles& files) {
   return write_charts_and_markdown(data, chart_folder.empty() ? file.parent_path() : chart_folder,
                                    files, !chart_folder.empty(), file);
 }

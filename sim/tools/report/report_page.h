@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/scenario/registries.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace shardsim {
 
@@ -23,6 +24,7 @@ struct FigureFiles {
   bool pdf{};     ///< also write PDF files
   bool narrow{};  ///< 3.5 inches wide instead of 7.5, with title and caption
   bool paper{};   ///< the chosen charts at 3.3 by at most 2.5 inches, without title and caption
+  OutputRules outputs{};
 };
 
 // Both functions need node, but no browser. They write each file atomically, and return the charts'
@@ -30,19 +32,20 @@ struct FigureFiles {
 
 /// Writes the charts as SVG files into a folder: the chosen ones of a section, or else all.
 std::vector<std::string> write_svgs(const std::string& data, const std::filesystem::path& folder,
-                                    FigureFiles files);
+                                    const FigureFiles& files);
 
 /// Writes each question's record into a Markdown file, and its chart beside it. If `chart_folder`
 /// is not empty, the charts of write_svgs() go there instead.
 std::vector<std::string> write_markdown_report(const std::string& data,
                                                const std::filesystem::path& file,
                                                const std::filesystem::path& chart_folder,
-                                               FigureFiles files);
+                                               const FigureFiles& files);
 
 /// Writes the atlas: an HTML page for each folder of built-in scenarios, with their reference
 /// results, and index.html. Returns the scenarios without a reference result. Throws UsageError if
 /// none has one, and RunError as render_html_report() does.
 std::vector<std::string> write_scenario_html_pages(const std::filesystem::path& folder,
-                                                   const Registries& registries);
+                                                   const Registries& registries,
+                                                   const OutputRules& rules = {});
 
 }  // namespace shardsim

@@ -1,23 +1,21 @@
 #include "sim/tools/runs/kept_results.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
-#include <algorithm>
+#include <cstdint>
+#include <fstream>
+#include <functional>
 #include <nlohmann/json.hpp>
-#include <utility>
-#include <vector>
 
 #include "sim/config/json_value.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/text.h"
 #include "sim/records/whole_file.h"
-#include "sim/scenario/version.h"
 #include "sim/tools/config/program_files.h"
-#include "sim/tools/runs/own_files.h"
-#include "sim/tools/runs/result_folder.h"
-#include "sim/tools/runs/stored_results.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/result_members.h"
-#include "sim/tools/values/selection.h"
 
 namespace shardsim {
 
@@ -25,35 +23,103 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kEarlierSweep = "earlier_sweep";
-constexpr const char* kWholeSweep = "whole_sweep";
-constexpr const char* kWiderSelection = "wider_selection";
-constexpr const char* kOtherCells = "other_cells";
-constexpr const char* kKeptMarker = ".shardsim-kept";
-constexpr std::string_view kUnfinishedCopyPrefix = ".shardsim-copy-";
-
-/// Where the subfolder is, or would be.
-fs::path kept_subfolder(const fs::path& folder, const char* name) {
-  fs::path path = folder / name;
-  std::error_code unknown;
-  while (fs::exists(path, unknown) && !fs::exists(path / kKeptMarker, unknown)) path += "_";
-  return path;
-}
-
-std::vector<fs::path> folder_and_kept_subfolders(const fs::path& folder) {
-  return {kept_subfolder(folder, kWholeSweep), kept_subfolder(folder, kWiderSelection),
-          kept_subfolder(folder, kOtherCells), folder, kept_subfolder(folder, kEarlierSweep)};
-}
-
 std::set<std::string> entry_names_in(const fs::path& folder) {
   std::set<std::string> names;
   std::error_code error;
-  for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error))
+  for (fs::directory_iterator at{folder.empty() ? "." : folder, error}, end; !error && at != end;
+       at.increment(error))
     names.insert(at->path().filename().string());
   return names;
 }
 
-/// The files that are named like the results of a sweep.
+std::string without_point_number(const std::string& result_name) {
+  return result_name.substr(leading_digits(result_name).size());
+}
+
+fs::path resolved_path(const fs::path& path) {
+  std::error_code unknown;
+  return fs::weakly_canonical(fs::absolute(path, unknown), unknown);
+}
+
+/// The paths `stem`.N`extension`.
+struct NumberedPaths {
+  fs::path stem;
+  std::string extension{};
+
+  std::map<std::uint32_t, fs::path, std::greater<>> existing() const {
+    constexpr std::size_t kMaxDigits = 6;  // more are a user's date
+    const std::string prefix = stem.filename().string() + ".";
+    std::map<std::uint32_t, fs::path, std::greater<>> found;
+    for (const std::string& name : entry_names_in(stem.parent_path())) {
+      if (!name.starts_with(prefix)) continue;
+      const std::string_view digits = leading_digits(std::string_view{name}.substr(prefix.size()));
+      const auto number = text_as_number<std::uint32_t>(digits);
+      if (number && digits.size() <= kMaxDigits && with(*number).filename() == name)
+        found.emplace(*number, with(*number));
+    }
+    return found;
+  }
+
+  fs::path next() const {
+    const auto taken = existing();
+    return with(taken.empty() ? 1 : taken.begin()->first + 1);
+  }
+
+  fs::path with(std::uint32_t number) const {
+    return fmt::format("{}.{}{}", stem.string(), number, extension);
+  }
+};
+
+fs::path without_trailing_slash(const fs::path& folder) { return (folder / "").parent_path(); }
+
+NumberedPaths siblings_inside(const fs::path& folder) { return {folder / "earlier"}; }
+
+bool can_have_sibling_beside(const fs::path& folder) {
+  const fs::path parent = folder.has_parent_path() ? folder.parent_path() : ".";
+  struct stat own {};
+  struct stat around {};
+  return folder.filename() != "." && folder.filename() != ".." && folder.has_filename() &&
+         ::access(parent.c_str(), W_OK) == 0 && ::stat(folder.c_str(), &own) == 0 &&
+         ::stat(parent.c_str(), &around) == 0 && own.st_dev == around.st_dev;
+}
+
+}  // namespace
+
+std::string result_config_hash(const fs::path& file) {
+  constexpr std::streamsize kHead = 16'384;
+  std::error_code unknown;
+  if (!fs::is_regular_file(file, unknown)) return {};
+  std::string head(kHead, '\0');
+  std::ifstream text{file, std::ios::binary};
+  head.resize(static_cast<std::size_t>(text.read(head.data(), kHead).gcount()));
+  const std::string json{member_text(head, "config_hash").value_or("")};
+  return json.starts_with('"') && !has_later_format(head) ? value_text(json) : "";
+}
+
+bool has_later_format(std::string_view text) {
+  return text_as_number<double>(member_text(text, "format").value_or("")).value_or(0) >
+         kStoredFormat;
+}
+
+std::string result_identity(std::string_view text) {
+  const auto config = member_text(text, "config");
+  const auto metrics = member_text(text, "metrics_hash");
+  if (!config || !metrics) return hash_of_text(text);
+  return hash_of_text(
+      fmt::format("{}{}{}", member_text(text, "config_hash").value_or(""), *config, *metrics));
+}
+
+std::set<std::string> result_files_in_summary(std::string_view summary) {
+  const auto json = nlohmann::ordered_json::parse(summary, nullptr, false, true);
+  std::set<std::string> names;
+  if (!json.contains("points")) return names;
+  for (const auto& point : json["points"]) {
+    if (point.contains("file") && point["file"].is_string() && point.contains("seed"))
+      names.insert(point["file"].get<std::string>());
+  }
+  return names;
+}
+
 std::set<std::string> numbered_results_in(const fs::path& folder) {
   std::set<std::string> names = entry_names_in(folder);
   std::erase_if(names, [](const std::string& name) {
@@ -62,137 +128,48 @@ std::set<std::string> numbered_results_in(const fs::path& folder) {
   return names;
 }
 
-std::string without_point_number(const std::string& result_name) {
-  return result_name.substr(leading_digits(result_name).size());
+std::string result_text_for_folder(const fs::path& file, const fs::path& folder) {
+  std::string text = file_text_or_empty(file);
+  const auto stored = member_text(member_text(text, "run").value_or("{}"), "config_folder");
+  if (!stored || !stored->starts_with('"') || !stored->ends_with('"')) return text;
+  const fs::path relative = resolved_path(file.parent_path() / value_text(std::string{*stored}))
+                                .lexically_relative(resolved_path(folder));
+  return text.replace(static_cast<std::size_t>(stored->data() - text.data()), stored->size(),
+                      compact_json_text(JsonValue::of_string(relative.generic_string())));
 }
 
-std::set<std::string> config_hashes_in(const fs::path& folder) {
-  std::set<std::string> hashes;
-  for (const std::string& name : numbered_results_in(folder))
-    hashes.insert(result_config_hash(folder / name));
-  return hashes;
-}
-
-std::string summary_text_in(const fs::path& folder) {
-  return file_text_or_empty(folder / "summary.json");
-}
-
-/// The options in a summary that select points, or else the others.
-std::set<std::string> options_in_summary(std::string_view summary, bool selecting) {
-  std::set<std::string> options;
-  for (const auto& entry :
-       nlohmann::ordered_json::parse(member_text(summary, "set").value_or("[]"), nullptr, false)) {
-    if (!entry.is_string()) continue;
-    const auto option = entry.get<std::string>();
-    if (is_within(to_json_pointer(option.substr(0, option.find('='))), "/select") == selecting)
-      options.insert(option);
+fs::path keep_file_as_sibling(const fs::path& file) {
+  const NumberedPaths siblings{fs::path{file}.replace_extension(), file.extension().string()};
+  const std::string identity = result_identity(file_text_or_empty(file));
+  for (const auto& [number, sibling] : siblings.existing()) {
+    if (result_identity(file_text_or_empty(sibling)) == identity) return sibling;
   }
-  return options;
-}
-
-bool summaries_have_same_settings(std::string_view a, std::string_view b) {
-  const auto settings = [](std::string_view summary) {
-    auto config = nlohmann::ordered_json::parse(member_text(summary, "config").value_or("{}"),
-                                                nullptr, false);
-    for (const char* dropped_by_selection : {"expect", "answer"}) {
-      if (config.is_object()) config.erase(dropped_by_selection);
-    }
-    return std::pair{config, options_in_summary(summary, false)};
-  };
-  return settings(a) == settings(b);
-}
-
-/// Orders selections by their results, except that --quick alone is the widest: its verdict covers
-/// all designs and challenges.
-std::pair<bool, std::size_t> width_of_selection(std::string_view summary, std::size_t results) {
-  const auto is_quick = [](const std::string& option) {
-    return option.starts_with(kQuickSelection);
-  };
-  return {std::ranges::all_of(options_in_summary(summary, true), is_quick), results};
-}
-
-std::pair<bool, std::size_t> width_of_selection_in(const fs::path& folder) {
-  return width_of_selection(summary_text_in(folder), result_files_in_summary(folder).size());
-}
-
-/// The folder stays if it also has the user's files.
-void remove_kept_subfolder(const fs::path& path) {
-  std::error_code ignored;
-  std::set<std::string> own = result_files_in_summary(path);
-  for (const char* name : kSweepSummaryFiles) {
-    if (!own.empty()) fs::remove(path / name, ignored);
-  }
-  own.merge(file_names_listed_in(path / kKeptMarker));
-  for (const std::string& name : own) {
-    if (is_result_in_folder(path, name)) fs::remove(path / name, ignored);
-  }
-  fs::remove(path / kKeptMarker, ignored);
-  fs::remove(path, ignored);
-}
-
-void rename_earlier_sweep(const fs::path& folder, const char* name) {
-  remove_kept_subfolder(kept_subfolder(folder, name));
+  fs::path sibling = siblings.next();
   std::error_code error;
-  fs::rename(kept_subfolder(folder, kEarlierSweep), kept_subfolder(folder, name), error);
-  if (error) throw make_write_error(folder / name, error.value());
+  fs::create_hard_link(file, sibling, error);
+  if (error) fs::copy_file(file, sibling, error);
+  if (error) throw make_write_error(sibling, error.value());
+  return sibling;
 }
 
-/// Copies the results of `source` to other_cells/, unless a subfolder besides `source` keeps them.
-void keep_as_other_cells(const fs::path& folder, const fs::path& source,
-                         const std::set<std::string>& names) {
-  std::set<std::string> kept;
-  for (const char* name : {kWholeSweep, kWiderSelection, kOtherCells}) {
-    if (const fs::path place = kept_subfolder(folder, name); place != source)
-      kept.merge(config_hashes_in(place));
+std::vector<fs::path> sibling_folders(const fs::path& folder) {
+  std::vector<fs::path> all;
+  for (const NumberedPaths& paths :
+       {NumberedPaths{without_trailing_slash(folder)}, siblings_inside(folder)}) {
+    for (const auto& [number, sibling] : paths.existing()) all.push_back(sibling);
   }
-  const fs::path cells = kept_subfolder(folder, kOtherCells);
-  std::string listed = file_text_or_empty(cells / kKeptMarker);
-  for (const std::string& name : names) {
-    if (!is_result_in_folder(source, name) || kept.contains(result_config_hash(source / name)))
-      continue;
-    std::string unused_name = name;  // the point may already be there with other settings
-    for (int number = 0; fs::exists(cells / unused_name); ++number)
-      unused_name = fmt::format("{:03}{}", number, without_point_number(name));
-    listed += unused_name + "\n";
-    write_atomically(cells / kKeptMarker, listed);
-    write_atomically(cells / unused_name, result_text_for_folder(source / name, cells));
-  }
+  return all;
 }
 
-/// Whether a kept sweep makes the selection in `finished` redundant.
-bool is_covered_by_kept_sweep(const fs::path& folder, const fs::path& finished) {
-  const fs::path whole = whole_sweep_in(folder);
-  const fs::path wider = wider_selection_in(folder);
-  return (!whole.empty() && have_same_settings(whole, finished)) ||
-         (!wider.empty() && have_same_settings(wider, finished) &&
-          width_of_selection_in(wider) > width_of_selection_in(finished));
+fs::path next_sibling_folder(const fs::path& folder) {
+  const fs::path named = without_trailing_slash(folder);
+  return (can_have_sibling_beside(named) ? NumberedPaths{named} : siblings_inside(folder)).next();
 }
-
-fs::path create_folder_for_copy(const fs::path& parent) {
-  for (int number = 0;; ++number) {
-    fs::path path = parent / fmt::format("{}{}", kUnfinishedCopyPrefix, number);
-    std::error_code error;
-    if (fs::create_directory(path, error)) return path;
-    if (error && error != std::errc::file_exists) throw make_write_error(path, error.value());
-  }
-}
-
-void copy_sweep_files(const fs::path& from, const fs::path& to) {
-  write_atomically(to / kKeptMarker, "");
-  for (const std::string& name : result_files_in_summary(from)) {
-    if (is_result_in_folder(from, name))
-      write_atomically(to / name, result_text_for_folder(from / name, to));
-  }
-  for (const char* name : kSweepSummaryFiles) {
-    if (const std::string text = file_text_or_empty(from / name); !text.empty())
-      write_atomically(to / name, text);
-  }
-}
-
-}  // namespace
 
 KeptResults::KeptResults(const fs::path& folder) {
-  for (const fs::path& place : folder_and_kept_subfolders(folder)) {
+  std::vector<fs::path> places = sibling_folders(folder);
+  places.insert(places.begin(), folder);
+  for (const fs::path& place : places) {
     for (const std::string& name : numbered_results_in(place))
       by_point_.emplace(without_point_number(name), place / name);
   }
@@ -207,124 +184,6 @@ fs::path KeptResults::find(const std::string& result_name, const std::string& co
     if (result_config_hash(at->second) == config_hash) return at->second;
   }
   return {};
-}
-
-std::string result_text_for_folder(const fs::path& file, const fs::path& folder) {
-  std::string text = file_text_or_empty(file);
-  const auto stored = member_text(member_text(text, "run").value_or("{}"), "config_folder");
-  if (!stored || !stored->starts_with('"')) return text;
-  const auto resolved = [](const fs::path& path) {
-    std::error_code unknown;
-    return fs::weakly_canonical(fs::absolute(path, unknown), unknown);
-  };
-  const fs::path relative = resolved(file.parent_path() / value_text(std::string{*stored}))
-                                .lexically_relative(resolved(folder));
-  return text.replace(static_cast<std::size_t>(stored->data() - text.data()), stored->size(),
-                      compact_json_text(JsonValue::of_string(relative.generic_string())));
-}
-
-void keep_finished_sweep(const fs::path& folder) {
-  const std::string summary = summary_text_in(folder);
-  const auto earlier = [&] { return kept_subfolder(folder, kEarlierSweep); };
-  std::error_code error;
-  if (summary.empty()) return;
-  if (fs::exists(earlier(), error)) {
-    if (summary_text_in(earlier()) == summary) return;
-    remove_kept_subfolder(earlier());  // the folder's sweep was killed just as it finished
-  }
-  const fs::path copy = create_folder_for_copy(folder);
-  try {
-    copy_sweep_files(folder, copy);
-  } catch (const RunError&) {
-    fs::remove_all(copy, error);
-    throw;
-  }
-  // Of several processes, the first to rename has copied before any wrote a result.
-  fs::rename(copy, earlier(), error);
-  if (!error) return;
-  remove_kept_subfolder(copy);
-  if (summary_text_in(earlier()) != summary) throw make_write_error(earlier(), error.value());
-}
-
-fs::path whole_sweep_in(const fs::path& folder) {
-  const fs::path whole = kept_subfolder(folder, kWholeSweep);
-  return is_sweep_folder(whole) ? whole : fs::path{};
-}
-
-fs::path wider_selection_in(const fs::path& folder) {
-  const fs::path wider = kept_subfolder(folder, kWiderSelection);
-  return is_sweep_folder(wider) ? wider : fs::path{};
-}
-
-bool have_same_settings(const fs::path& sweep, const fs::path& other) {
-  return summaries_have_same_settings(summary_text_in(sweep), summary_text_in(other));
-}
-
-bool is_summary_of_selection(std::string_view summary) {
-  return !options_in_summary(summary, true).empty();
-}
-
-void keep_unselected_results(const fs::path& folder, std::string_view summary,
-                             const std::set<std::string>& results,
-                             const std::set<std::string>& earlier) {
-  if (const fs::path finished = kept_subfolder(folder, kEarlierSweep); is_sweep_folder(finished)) {
-    if (!is_summary_of_selection(summary_text_in(finished))) {
-      rename_earlier_sweep(folder, kWholeSweep);
-    } else if (width_of_selection_in(finished) > width_of_selection(summary, results.size()) &&
-               !is_covered_by_kept_sweep(folder, finished)) {
-      const fs::path wider = kept_subfolder(folder, kWiderSelection);
-      keep_as_other_cells(folder, wider, result_files_in_summary(wider));
-      rename_earlier_sweep(folder, kWiderSelection);
-    }
-  }
-  std::set<std::string> selected;
-  for (const std::string& name : results) selected.insert(without_point_number(name));
-  std::set<std::string> unselected = earlier;
-  std::erase_if(unselected, [&](const std::string& name) {
-    return selected.contains(without_point_number(name));
-  });
-  keep_as_other_cells(folder, folder, unselected);
-}
-
-void remove_superseded_results(const fs::path& folder) {
-  remove_kept_subfolder(kept_subfolder(folder, kEarlierSweep));
-  const std::string summary = summary_text_in(folder);
-  for (const char* name : {kWholeSweep, kWiderSelection, kOtherCells}) {
-    const fs::path kept = kept_subfolder(folder, name);
-    if (!is_summary_of_selection(summary) || summary_text_in(kept) == summary)
-      remove_kept_subfolder(kept);
-  }
-  for (const std::string& name : entry_names_in(folder)) {
-    std::error_code ignored;
-    if (name.starts_with(kUnfinishedCopyPrefix)) fs::remove_all(folder / name, ignored);
-  }
-}
-
-ResultInventory::ResultInventory(const fs::path& folder) : folder_(folder) {
-  for (const fs::path& path : folder_and_kept_subfolders(folder)) {
-    Place& place = places_.emplace_back(Place{summary_text_in(path)});
-    for (const std::string& name : numbered_results_in(path)) {
-      const std::optional<int> model = result_model_version(path / name);
-      if (!model) continue;
-      place.hash_by_file[name] = result_config_hash(path / name);
-      place.has_other_model |= *model != kModelVersion;
-    }
-  }
-}
-
-bool ResultInventory::has_lost_results(const std::set<std::string>& skipped) const {
-  std::set<std::string> remaining;
-  for (const fs::path& path : folder_and_kept_subfolders(folder_))
-    remaining.merge(config_hashes_in(path));
-  const std::string summary = summary_text_in(folder_);
-  return std::ranges::any_of(places_, [&](const Place& place) {
-    if (!place.has_other_model && is_summary_of_selection(place.summary) &&
-        summaries_have_same_settings(place.summary, summary))
-      return false;
-    return std::ranges::any_of(place.hash_by_file, [&](const auto& result) {
-      return !remaining.contains(result.second) && !skipped.contains(result.first);
-    });
-  });
 }
 
 }  // namespace shardsim

@@ -7,20 +7,43 @@
 #include <string_view>
 #include <vector>
 
-// The results that a sweep's folder keeps in subfolders, beside those of its latest sweep:
-//
-//   earlier_sweep/    the last finished sweep, until the next one has finished
-//   whole_sweep/      the sweep from which --design, --challenge or --quick has selected
-//   wider_selection/  a selection that a narrower one has followed
-//   other_cells/      the other results that a selection would have removed
-//
-// A hidden file marks these subfolders, so that a user's folder of the same name is never touched.
-// In other_cells/, which has no summary, it lists the results.
+// Earlier results are kept in numbered siblings: results/shop.1.json of results/shop.json, and
+// results/shop.1/ of results/shop/. The highest number is the most recent. Where nothing can be put
+// beside a folder, as beside "." or a mount point, its siblings are inside it.
 
 namespace shardsim {
 
-/// Finds a run's result in a folder and those subfolders. A selection numbers its files anew, so
-/// their numbers are ignored.
+/// A result file's config_hash(), which covers the model version. Empty if there is no result that
+/// this version can read.
+std::string result_config_hash(const std::filesystem::path& file);
+
+/// Whether a stored file's text states a format that this version can't read.
+bool has_later_format(std::string_view text);
+
+/// Equal for two files only if one makes the other redundant. It ignores wall times.
+std::string result_identity(std::string_view text);
+
+/// The result files that the text of a summary.json lists.
+std::set<std::string> result_files_in_summary(std::string_view summary);
+
+/// The files of a folder that are named like the results of a sweep.
+std::set<std::string> numbered_results_in(const std::filesystem::path& folder);
+
+/// The text of a result file for a copy in `folder`, from which it still finds its input files.
+std::string result_text_for_folder(const std::filesystem::path& file,
+                                   const std::filesystem::path& folder);
+
+/// Gives a file a second name, unless a sibling has the same result already. Returns that sibling.
+/// Throws RunError if it can't be written.
+std::filesystem::path keep_file_as_sibling(const std::filesystem::path& file);
+
+/// The siblings that a folder has, the most recent first.
+std::vector<std::filesystem::path> sibling_folders(const std::filesystem::path& folder);
+/// Where its next sibling goes.
+std::filesystem::path next_sibling_folder(const std::filesystem::path& folder);
+
+/// Finds a run's result in a folder and its siblings. A selection numbers its files anew, so their
+/// numbers are ignored.
 class KeptResults {
  public:
   explicit KeptResults(const std::filesystem::path& folder);
@@ -31,54 +54,6 @@ class KeptResults {
 
  private:
   std::multimap<std::string, std::filesystem::path> by_point_;
-};
-
-/// The text of a result file for a copy in `folder`, from which it still finds its input files.
-std::string result_text_for_folder(const std::filesystem::path& file,
-                                   const std::filesystem::path& folder);
-
-/// Copies the folder's finished sweep, if it has one, to earlier_sweep/. Several processes may call
-/// this at once. Throws RunError if a file can't be written.
-void keep_finished_sweep(const std::filesystem::path& folder);
-
-/// Empty if the folder has no whole_sweep/.
-std::filesystem::path whole_sweep_in(const std::filesystem::path& folder);
-/// Empty if the folder has no wider_selection/.
-std::filesystem::path wider_selection_in(const std::filesystem::path& folder);
-
-/// Whether two folders have sweeps of the same config and options, apart from a selection.
-bool have_same_settings(const std::filesystem::path& sweep, const std::filesystem::path& other);
-
-/// Whether the text of a summary.json is that of a selection.
-bool is_summary_of_selection(std::string_view summary);
-
-/// Keeps what a selection with this `summary` and these `results` does not replace: a wider sweep,
-/// and the `earlier` results of other points. Throws RunError if a file can't be written.
-void keep_unselected_results(const std::filesystem::path& folder, std::string_view summary,
-                             const std::set<std::string>& results,
-                             const std::set<std::string>& earlier);
-
-/// Removes the subfolders that the folder's finished sweep supersedes.
-void remove_superseded_results(const std::filesystem::path& folder);
-
-/// The results that a folder and those subfolders have before a sweep.
-class ResultInventory {
- public:
-  explicit ResultInventory(const std::filesystem::path& folder);
-
-  /// Whether any of them is gone after the sweep. Those that the sweep's own settings have produced
-  /// do not count: the short runs of --quick, and what other tasks have run of the `skipped` files.
-  bool has_lost_results(const std::set<std::string>& skipped) const;
-
- private:
-  struct Place {
-    std::string summary;
-    std::map<std::string, std::string> hash_by_file{};
-    bool has_other_model{};
-  };
-
-  std::filesystem::path folder_;
-  std::vector<Place> places_;
 };
 
 }  // namespace shardsim

@@ -1,30 +1,73 @@
 #pragma once
 
-#include <array>
+#include <cstdint>
 #include <filesystem>
-#include <set>
+#include <functional>
+#include <span>
 #include <string>
+#include <string_view>
+
+// The rule for every file that a command writes, by what is at its path:
+//
+//   nothing, an empty file, a device   is written
+//   a result of other settings         moves to a numbered sibling if the path is a default;
+//                                      otherwise it is replaced, with a note
+//   an export of the same kind         is replaced
+//   an input of the command            is refused
+//   anything else                      is refused without --overwrite
+//
+// ResultFolder applies it to the files of a sweep.
 
 namespace shardsim {
 
-// Which files of a result folder shardsim has written. It removes or overwrites no other.
+struct CsvTable;
 
-/// The files that a finished sweep has beside its results. The first marks it as finished.
-inline constexpr std::array kSweepSummaryFiles{"summary.json", "index.csv", "points.csv"};
-/// Lists the results of an unfinished sweep, and those that it must remove.
-inline constexpr const char* kSweepJournal = ".shardsim-sweep";
+struct OutputRules {
+  bool is_default{};  ///< the user has not named the path
+  bool overwrite{};   ///< --overwrite
+  /// Receives a note on a result that has moved or was replaced; may be empty.
+  std::function<void(const std::string&)> note{};
 
-/// The result files that the folder's summary.json lists.
-std::set<std::string> result_files_in_summary(const std::filesystem::path& folder);
+  /// The same rules for a path that is a default if `condition` holds.
+  OutputRules default_if(bool condition) const {
+    return {is_default || condition, overwrite, note};
+  }
+};
 
-/// The lines of a list of file names, such as the journal.
-std::set<std::string> file_names_listed_in(const std::filesystem::path& list);
+/// What is written. It tells which existing files are shardsim's own.
+enum class Output : std::uint8_t {
+  result,          ///< of a run or a search
+  advised_config,  ///< users edit it, so an earlier one moves to a sibling at any path
+  fitted_config,   ///< no existing file counts as one
+  summary,         ///< of a sweep
+  sweep_table,     ///< index.csv or points.csv
+  report_data,
+  page,
+  markdown,
+  latex,
+  svg,
+  pdf,
+  trace,
+};
 
-/// Throws UsageError if the file has other content than a result or the start of one.
-void refuse_to_replace_foreign_result(const std::filesystem::path& file);
+/// The last line of a Markdown report, which has no other mark of its origin.
+inline constexpr std::string_view kMarkdownSignature =
+    "<!-- Written by `shardsim report`, which replaces this file unless you delete this line. -->";
 
-/// Throws UsageError if a sweep with these `results` would overwrite a file of the user's.
-void refuse_to_replace_foreign_files(const std::filesystem::path& folder,
-                                     const std::set<std::string>& results);
+/// Throws UsageError if the rule forbids replacing what is at `path`.
+void check_replaceable(const std::filesystem::path& path, Output kind, const OutputRules& rules);
+/// The same, and throws RunError if the path is not writable. Commands call it before they
+/// simulate.
+void check_output(const std::filesystem::path& path, Output kind, const OutputRules& rules);
+/// Writes a file atomically. Throws RunError if that fails, or if a file that must not be replaced
+/// has appeared since check_output().
+void write_output(const std::filesystem::path& path, Output kind, std::string_view text,
+                  const OutputRules& rules);
+
+/// check_output() for the tables of a run.
+void check_tables(const std::filesystem::path& folder, bool is_study, const OutputRules& rules);
+/// Writes each table as `folder`/NAME.csv. Throws like write_output().
+void write_tables(const std::filesystem::path& folder, std::span<const CsvTable> tables,
+                  const OutputRules& rules);
 
 }  // namespace shardsim

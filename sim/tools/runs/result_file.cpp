@@ -14,7 +14,6 @@
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/assessment/not_modeled.h"
 #include "sim/tools/values/measured_throughput.h"
@@ -161,12 +160,8 @@ std::string config_hash(std::string_view resolved_config, std::string_view conte
   return hash_of_text(fmt::format("{}\n{}\n{}", kModelVersion, content_hash, resolved_config));
 }
 
-void write_tables(const std::filesystem::path& folder, std::span<const CsvTable> tables) {
-  for (const CsvTable& t : tables) write_atomically(folder / (t.name + ".csv"), t.csv());
-}
-
 std::optional<RunError> write_result(const Result& result, const std::filesystem::path& file,
-                                     const std::filesystem::path& csv) {
+                                     const std::filesystem::path& csv, const OutputRules& rules) {
   std::optional<RunError> first;
   const auto attempt = [&first](const auto& write) {
     try {
@@ -175,8 +170,9 @@ std::optional<RunError> write_result(const Result& result, const std::filesystem
       if (!first) first = e;
     }
   };
-  if (!file.empty()) attempt([&] { write_atomically(file, result_text(result)); });
-  if (!csv.empty()) attempt([&] { write_tables(csv, result.tables); });
+  if (!file.empty())
+    attempt([&] { write_output(file, Output::result, result_text(result), rules); });
+  if (!csv.empty()) attempt([&] { write_tables(csv, result.tables, rules); });
   return first;
 }
 

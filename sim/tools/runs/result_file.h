@@ -14,6 +14,7 @@
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/warnings.h"
+#include "sim/tools/runs/own_files.h"
 #include "sim/tools/stats/verdicts.h"
 #include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/result_members.h"
@@ -75,14 +76,12 @@ Result result_of_run(Scenario& scenario, RunResult run);
 /// of the files that the config names.
 std::string config_hash(std::string_view resolved_config, std::string_view content_hash);
 
-/// Writes each table as `folder`/NAME.csv.
-void write_tables(const std::filesystem::path& folder, std::span<const CsvTable> tables);
-
 /// Writes the result into `file` and its tables into the folder `csv`. An empty path means that
 /// nothing is written there. Returns the first error instead of throwing it, so that the caller can
 /// still print the answer.
 std::optional<RunError> write_result(const Result& result, const std::filesystem::path& file,
-                                     const std::filesystem::path& csv);
+                                     const std::filesystem::path& csv,
+                                     const OutputRules& rules = {});
 
 /// The text of the result file: JSON, with a newline at the end.
 std::string result_text(const Result& result);

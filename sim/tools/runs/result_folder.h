@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <mutex>
 #include <optional>
@@ -8,6 +9,8 @@
 #include <string_view>
 
 #include "sim/records/whole_file.h"
+#include "sim/tools/runs/kept_results.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace shardsim {
 
@@ -17,72 +20,82 @@ struct ConfigFile;
 std::string point_name(const ConfigFile& config, std::size_t sweep_point_index);
 /// The name of the run's result file in the folder of its sweep.
 std::string result_name(const ConfigFile& config, std::size_t sweep_point_index);
-std::set<std::string> result_names(const ConfigFile& config);
-
-/// Whether a name, which may come from an edited summary, is that of a result in this very folder.
-bool is_result_in_folder(const std::filesystem::path& folder, const std::string& name);
-
-/// A result file's config_hash(), which covers the model version. Empty if there is no result.
-std::string result_config_hash(const std::filesystem::path& file);
 
 /// A result file's model version; nullopt if there is no result.
 std::optional<int> result_model_version(const std::filesystem::path& file);
 
-/// The name of the scenario whose results are in a sweep's folder; empty if there are none. Without
-/// a summary.json, it comes from the first existing file among `results` and those in the journal
-/// of an unfinished sweep.
-std::string scenario_name_in_folder(const std::filesystem::path& folder,
-                                    std::set<std::string> results);
-
 /// Whether a sweep has written results to the folder, and is running or was interrupted.
 bool has_unfinished_sweep(const std::filesystem::path& folder);
 
-/// The result folder of a sweep, locked against other sweeps. When the sweep has finished, the
-/// results of earlier sweeps are gone or in subfolders (see kept_results.h), and all other files
-/// are untouched.
+/// Throws UsageError if the config's tables in `csv`, a folder per run, would replace a user's
+/// file, and RunError if they can't be written. An empty path means that there are no tables.
+void check_sweep_tables(const ConfigFile& config, const std::filesystem::path& csv,
+                        const OutputRules& rules);
+
+/// The result folder of a sweep, under the rule of own_files.h. Users' files in it are untouched.
 ///
-/// The earlier sweep does not change until it is copied and the first new result is on disk. Then
-/// `index.csv`, `points.csv`, `summary.json` and the earlier results that this sweep will replace
-/// are removed. Other earlier results are removed at the end. A killed sweep therefore never leaves
-/// another sweep's index. A hidden journal lists the results that the next sweep must remove.
+/// Nothing changes until the sweep has its first new file. Then the earlier sweep moves to a
+/// sibling (see kept_results.h), so that a killed sweep loses nothing and leaves no stale index. A
+/// hidden journal names this sweep, that sibling and the results so far, and lets the same command
+/// resume. finish() removes the sibling again if it is redundant, or if the rule lets the sweep
+/// replace it.
 class ResultFolder {
  public:
-  /// `results` are the files that write() will write; add_results() adds more. Throws RunError if
-  /// the folder is not writable or another sweep has locked it.
-  ResultFolder(std::filesystem::path folder, std::set<std::string> results);
+  /// A `whole` sweep locks the folder against other sweeps. Any number of processes may write
+  /// `part`s of one sweep, which a `whole` then finishes.
+  enum class Share : std::uint8_t { whole, part };
+
+  /// Throws UsageError if a user's file is in the way, and RunError if the folder is not writable
+  /// or another sweep has locked it.
+  ResultFolder(std::filesystem::path folder, const ConfigFile& config, OutputRules rules,
+               Share share = Share::whole);
   ResultFolder(const ResultFolder&) = delete;
   ResultFolder& operator=(const ResultFolder&) = delete;
   ~ResultFolder();
 
-  /// Announces more files that write() will write. Throws RunError if the folder is not writable.
-  void add_results(const std::set<std::string>& result_file_names);
-  /// Keeps an earlier sweep's result file that this sweep reuses. Call it before add_results().
-  void keep(const std::string& reused_result_file) { kept_.insert(reused_result_file); }
-  /// Has finish() remove a result of a run that this sweep skips, if there is one.
-  void discard(const std::string& result_file) { discarded_.insert(result_file); }
+  const OutputRules& rules() const { return rules_; }
+  /// The results that may be reused. Not for use while other threads write.
+  const KeptResults& stored() const { return stored_; }
+  /// Announces that the sweep reuses a result where it is. Not for use while other threads write.
+  void keep(const std::string& name) { reused_.insert(name); }
 
-  /// Writes a result file. Any thread may call this. Throws RunError if the file can't be written.
+  // Any thread may call the next three. They throw RunError if a file can't be written.
+
   void write(const std::string& name, std::string_view text);
-  /// Writes index.csv, points.csv and summary.json, and removes the results of earlier sweeps.
-  /// Throws RunError if a file can't be written. Also throws if this sweep has no result at all and
-  /// the folder has the index of an earlier one.
+  /// Makes the stored result of this point and config_hash() the file `name`. Returns false if
+  /// there is none.
+  bool reuse(const std::string& name, const std::string& config_hash);
+  /// Takes a result out of the folder, if it has one of this name.
+  void withdraw(const std::string& name);
+
+  /// Writes index.csv, points.csv and summary.json, and removes the results that the summary does
+  /// not list. Throws RunError if a file can't be written. Also throws if this sweep has no result
+  /// at all and the folder has the index of an earlier one.
   void finish(std::string_view index_csv_text, std::string_view points_csv_text,
               std::string_view summary_json_text);
 
  private:
-  void copy_earlier_sweep();
-  void clear_earlier_sweep();
-  void remove_result(const std::string& name) const;
+  void lock_journal();
+  bool is_own_journal() const;
+  /// Whether this sweep has finished in the folder already, and the result changes nothing in it.
+  bool is_late_part_with(const std::string& name, std::string_view text) const;
+  /// Moves the earlier sweep away, once. The caller holds `mutex_`.
+  void begin();
+  void start_journal();
+  void append_to_journal(const std::string& name) const;
+  void resolve_earlier_sweep(std::string_view journal) const;
 
   std::filesystem::path folder_;
-  std::set<std::string> results_;
-  /// The journal of results to remove. Its lock is held while the sweep runs.
+  OutputRules rules_;
+  Share share_;
+  std::string settings_;              ///< the members `config` and `set` of this sweep's summary
+  std::string journal_title_;         ///< the first line of this sweep's journal
+  std::set<std::string> in_the_way_;  ///< existing files whose names this sweep may need
   std::optional<LockedFile> journal_;
+  KeptResults stored_;
+  std::set<std::string> reused_;
   std::mutex mutex_;
   bool begun_{};
-  std::set<std::string> earlier_;  ///< results that earlier sweeps may have left in the folder
-  std::set<std::string> kept_;     ///< earlier results that are also results of this sweep
-  std::set<std::string> discarded_;
 };
 
 }  // namespace shardsim

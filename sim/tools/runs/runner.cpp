@@ -10,7 +10,6 @@
 #include "sim/engine/threads.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/plugins/plugin_names.h"
-#include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/equal_cells.h"
@@ -48,30 +47,29 @@ class StoredRuns {
     return result;
   }
 
-  /// The stored result of the same config, seed and model version; empty if there is none. Results
+  /// The config_hash() of the run, if there is a stored result with it; otherwise empty. Results
   /// contain no tables, so runs that need tables are repeated.
-  std::filesystem::path cached_file(std::size_t run) {
-    if (store_.fresh || !store_.csv.empty()) return {};
+  std::string hash_of_stored_result(std::size_t run) {
+    if (store_.fresh || !store_.csv.empty() || store_.kept == nullptr) return {};
     const bool uses_plugin = uses_plugin_in_run(run);
     if (uses_plugin && !store_.reuse_plugin_runs) return {};
     const std::string file = result_name(config_, run);
-    const std::string stored_hash = result_config_hash(store_.folder / file);
-    const bool may_be_kept = store_.kept && !uses_plugin && store_.kept->has_point_of(file);
-    if (stored_hash.empty() && !may_be_kept) return {};
+    const std::string hash_in_place = result_config_hash(store_.folder / file);
+    const bool may_be_kept = !uses_plugin && store_.kept->has_point_of(file);
+    if (hash_in_place.empty() && !may_be_kept) return {};
     const std::string hash = with_scenario_of_run(
         run, [](Scenario& s) { return config_hash(resolved_config(s), s.content_hash()); });
-    if (hash == stored_hash) return store_.folder / file;
-    return may_be_kept ? store_.kept->find(file, hash) : std::filesystem::path{};
+    const bool is_stored =
+        hash == hash_in_place || (may_be_kept && !store_.kept->find(file, hash).empty());
+    return is_stored ? hash : "";
   }
 
-  void load_or_execute_run(std::size_t run, const std::filesystem::path& cached,
+  void load_or_execute_run(std::size_t run, const std::string& stored_hash,
                            const std::function<void(const RunProgress&)>& progress,
                            RunRecord& record) {
     const std::string file = result_name(config_, run);
     record.file = file;  // for the error if the copy fails
-    if (!cached.empty()) {
-      if (cached != store_.folder / file)
-        write(file, result_text_for_folder(cached, store_.folder));
+    if (!stored_hash.empty() && store_.owner->reuse(file, stored_hash)) {
       record = load_cached_run(store_.folder / file, store_.keep);
       record.replaced = !record.cached;
       // The summary needs the demand, which no migration can derive.
@@ -85,11 +83,7 @@ class StoredRuns {
     if (record.cached) return finalize_record_and_drop_unused_metrics(run, record);
     if (store_.read_only) throw RunError("there is no complete result of this point");
     // If the run fails, the result of an earlier version of the plug-in must not pass for its own.
-    if (uses_plugin_in_run(run) && !result_config_hash(store_.folder / file).empty()) {
-      keep_earlier_sweep();
-      std::error_code ignored;
-      std::filesystem::remove(store_.folder / file, ignored);
-    }
+    if (uses_plugin_in_run(run)) store_.owner->withdraw(file);
 
     Result result = with_scenario_of_run(run, [&](Scenario& s) {
       const RunOptions options{.progress = progress,
@@ -111,23 +105,11 @@ class StoredRuns {
     result.throughput = record.throughput;
     result.given = config_.points[run].given;
     result.config_folder = config_.folder_from(store_.folder);
-    write(file, result_text(result));
-    write_tables(store_.csv / point_name(config_, run), result.tables);
+    store_.owner->write(file, result_text(result));
+    write_tables(store_.csv / point_name(config_, run), result.tables, store_.owner->rules());
   }
 
  private:
-  void write(const std::string& file, const std::string& text) {
-    if (store_.owner != nullptr) return store_.owner->write(file, text);
-    keep_earlier_sweep();
-    write_atomically(store_.folder / file, text);
-  }
-
-  void keep_earlier_sweep() {
-    const std::lock_guard lock{mutex_};
-    if (!has_kept_earlier_sweep_) keep_finished_sweep(store_.folder);
-    has_kept_earlier_sweep_ = true;
-  }
-
   bool uses_plugin_in_run(std::size_t run) const {
     return uses_any_plugin(config_.points[run].config, *config_.registries);
   }
@@ -154,7 +136,6 @@ class StoredRuns {
   const ConfigFile& config_;
   const ResultStore& store_;
   std::mutex mutex_;
-  bool has_kept_earlier_sweep_{};
   std::multimap<std::size_t, Scenario> idle_;  ///< scenarios that no thread is using, by point
 };
 
@@ -179,7 +160,7 @@ std::vector<std::size_t> starting_order(const ConfigFile& config, std::span<cons
 }
 
 bool has_stored_result(const ConfigFile& config, std::size_t run, const ResultStore& store) {
-  return !StoredRuns{config, store}.cached_file(run).empty();
+  return !StoredRuns{config, store}.hash_of_stored_result(run).empty();
 }
 
 std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
@@ -272,21 +253,12 @@ std::vector<const RunRecord*> Runner::run(const std::vector<RunRequest>& request
 std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std::size_t> runs,
                                    const ResultStore& store) {
   StoredRuns stored{config, store};
-  std::vector<std::filesystem::path> cached;
-  std::set<std::string> files;
+  std::vector<std::string> cached;
   for (const std::size_t run : runs) {
-    cached.push_back(stored.cached_file(run));
-    const std::string& file = *files.insert(result_name(config, run)).first;
-    if (cached.back() == store.folder / file && store.owner != nullptr) store.owner->keep(file);
+    const std::string& hash = cached.emplace_back(stored.hash_of_stored_result(run));
+    const std::string file = result_name(config, run);
+    if (!hash.empty() && result_config_hash(store.folder / file) == hash) store.owner->keep(file);
   }
-  // Long file names are truncated, so a run's file may be one that another run is about to replace.
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    const std::string name = cached[i].filename().string();
-    if (cached[i] == store.folder / name && files.contains(name) &&
-        name != result_name(config, runs[i]))
-      cached[i].clear();
-  }
-  if (store.owner != nullptr) store.owner->add_results(files);
   const std::vector<std::size_t> order =
       starting_order(config, runs, store, effective_thread_count(options_.jobs));
   std::vector<double> weights;
@@ -320,9 +292,8 @@ std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std
 }
 
 SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
-  if (!store.file.empty()) check_writable(store.file);
-  const char* const table = config.first->study() != nullptr ? "strategies.csv" : "operations.csv";
-  if (!store.csv.empty()) check_writable(store.csv / table);
+  if (!store.file.empty()) check_output(store.file, Output::result, store.rules);
+  if (!store.csv.empty()) check_tables(store.csv, config.first->study() != nullptr, store.rules);
   SingleRun single;
   Result& result = single.result;
   const std::vector<RunRecord> records =
@@ -343,11 +314,7 @@ SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
   result.given = config.points.front().given;
   result.config_folder = config.folder_from(store.file.parent_path());
   if (store.complete) store.complete(result);
-  const std::string earlier_hash = read_result_file_json_member(store.file, "config_hash");
-  single.write_error = write_result(result, store.file, store.csv);
-  single.replaced_other_config =
-      !earlier_hash.empty() && !single.write_error &&
-      earlier_hash != read_result_file_json_member(store.file, "config_hash");
+  single.write_error = write_result(result, store.file, store.csv, store.rules);
   return single;
 }
 

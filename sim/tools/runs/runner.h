@@ -69,7 +69,7 @@ struct PointCost {
 /// Where and how the runs of a config are stored.
 struct ResultStore {
   std::filesystem::path folder;
-  /// The lock and the index of the folder; null if several processes share it.
+  /// Writes the results; may be null only if nothing runs.
   ResultFolder* owner{};
   std::filesystem::path csv{};  ///< output folder for each run's CSV tables; empty for none
   bool fresh{};                 ///< ignore the results of earlier sweeps
@@ -85,7 +85,7 @@ struct ResultStore {
   bool reuse_plugin_runs{};
   /// One per point, for the order of the runs and the progress; empty if unknown.
   std::vector<PointCost> point_costs{};
-  std::shared_ptr<const KeptResults> kept{};  ///< further results to reuse; may be null
+  const KeptResults* kept{};                  ///< the results to reuse; may be null
   std::shared_ptr<EqualCells> equal_cells{};  ///< internal; may be null
 };
 
@@ -105,13 +105,13 @@ struct SingleRunStore {
   std::function<void(const RunProgress&)> progress{};  ///< may be empty
   /// Adds verdicts, warnings and the answer to the result before it is saved; may be empty.
   std::function<void(Result&)> complete{};
+  OutputRules rules{};
 };
 
 struct SingleRun {
   Result result{};
   /// Why the result or its tables were not written. The caller can still print the result.
   std::optional<RunError> write_error{};
-  bool replaced_other_config{};  ///< the file had the result of other settings
 };
 
 class Runner {
@@ -129,7 +129,7 @@ class Runner {
                              const ResultStore& store);
 
   /// Executes the first run of a config and saves its result. Throws UsageError or RunError if the
-  /// run fails, and before it starts if a path is not writable.
+  /// run fails, and before it starts if a path must not or cannot be written.
   SingleRun run(const ConfigFile& config, const SingleRunStore& store);
 
   /// Sets the expected total number of runs, for the progress where there is no budget.

@@ -108,9 +108,8 @@ ExpectedTime time_of_passes(const ConfigFile& config, std::span<const double> ea
   if (!all.is_long() || !std::filesystem::exists(options.folder, unknown)) return all;
   ConfigFile runs = passes > 1 ? config.repeated(passes) : config;
   if (options.run_length) set_run_length(runs, *options.run_length);
-  const ResultStore store{.folder = options.folder,
-                          .csv = options.csv,
-                          .kept = std::make_shared<KeptResults>(options.folder)};
+  const KeptResults kept{options.folder};
+  const ResultStore store{.folder = options.folder, .csv = options.csv, .kept = &kept};
   std::vector<bool> stored;
   for (std::size_t run = 0; run < runs.runs(); ++run)
     stored.push_back(has_stored_result(runs, run, store));

@@ -5,17 +5,13 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
-#include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/assessment/uneven_domains_warning.h"
 #include "sim/tools/config/schema_cost.h"
 #include "sim/tools/runs/equal_cells.h"
-#include "sim/tools/runs/kept_results.h"
-#include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"
 #include "sim/tools/scorecard/runs/challenge_runs.h"
@@ -46,7 +42,7 @@ std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
 }
 
 ResultStore make_result_store(const ConfigFile& config, const SweepOptions& options,
-                              ResultFolder* owner, ThroughputMeter& meter) {
+                              ResultFolder& owner, ThroughputMeter& meter) {
   const ThroughputNeed need = throughput_need_of(config);
   std::vector<std::string> keep = metrics_to_keep_in_memory(config);
   // To save memory, only the first seeds keep what explains a ranking.
@@ -68,7 +64,7 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
     }
   };
   return {.folder = options.folder,
-          .owner = owner,
+          .owner = &owner,
           .csv = options.csv,
           .fresh = options.fresh,
           .read_only = options.merge,
@@ -77,17 +73,16 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .first_run = options.first_run,
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs,
           .point_costs = options.point_costs,
-          .kept = std::make_shared<KeptResults>(options.folder),
+          .kept = &owner.stored(),
           .equal_cells = config.challenges.empty() ? nullptr : std::make_shared<EqualCells>()};
 }
 
-/// Executes the runs of a part, by default all. `folder` is null if it is shared. The progress
+/// Executes the runs of a part, by default all. The progress
 /// expects `passes` times as many runs.
 std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
                                     const ConfigFile& config, const SweepOptions& options,
-                                    ResultFolder* folder, const SweepPart& part = {},
+                                    ResultFolder& folder, const SweepPart& part = {},
                                     std::uint32_t passes = 1) {
-  refuse_to_replace_foreign_files(options.folder, result_names(config));
   std::vector<std::size_t> runs;
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   runner.plan_runs(static_cast<double>(runs.size() * passes));
@@ -149,14 +144,6 @@ void add_further_runs_of_verdict(const ConfigFile& config, std::uint32_t jobs, S
   }
 }
 
-std::set<std::string> files_of_skipped_runs(const ConfigFile& config, const SweepResult& sweep) {
-  std::set<std::string> files;
-  for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
-    if (sweep.runs[i].status == RunStatus::not_run) files.insert(result_name(config, i));
-  }
-  return files;
-}
-
 /// Throws RunError if results are missing. An index with gaps would pass for a complete one.
 void throw_if_results_missing(const SweepResult& sweep, const SweepOptions& options) {
   constexpr std::size_t kNamed = 5;
@@ -187,8 +174,8 @@ double simulated_requests(const ConfigFile& config, std::span<const RunRecord> r
 /// Adds seeds to a sweep at one run length.
 class GrowingSweep {
  public:
-  GrowingSweep(ConfigFile& config, const SweepOptions& options)
-      : config_(config), options_(options) {
+  GrowingSweep(ConfigFile& config, const SweepOptions& options, ResultFolder& folder)
+      : config_(config), options_(options), folder_(folder) {
     sweep_.run_length = options.run_length;
     sweep_.budget = options.budget;
   }
@@ -197,7 +184,7 @@ class GrowingSweep {
   std::optional<SweepResult> run() {
     const bool adds_seeds =
         points_ > 1 && config_.is_seed_count_set_by_ranking() && options_.carried_seeds == 1;
-    sweep_.runs = execute_runs(runner_, meter_, config_, options_, &folder_, {},
+    sweep_.runs = execute_runs(runner_, meter_, config_, options_, folder_, {},
                                adds_seeds ? kMinReplications : 1);
     pass_requests_ = simulated_requests(config_, sweep_.runs);
     const std::vector<std::uint32_t> looks = plan_looks();
@@ -232,7 +219,6 @@ class GrowingSweep {
   /// Returns false if longer runs are needed.
   bool add_seeds_until_settled(std::span<const std::uint32_t> looks) {
     const ConfigFile all = config_.repeated(looks.back());
-    refuse_to_replace_foreign_files(options_.folder, result_names(all));
     std::vector<std::vector<double>> predictions =
         predict_imbalances_of_points(config_, options_.jobs);
     for (std::size_t point = 0; point < points_; ++point)
@@ -278,7 +264,7 @@ class GrowingSweep {
     }
     runner_.plan_runs(static_cast<double>(runner_.runs() + missing.size()));
     std::vector<RunRecord> records =
-        runner_.run(all, missing, make_result_store(all, options_, &folder_, meter_));
+        runner_.run(all, missing, make_result_store(all, options_, folder_, meter_));
     for (std::size_t i = 0; i < missing.size(); ++i)
       sweep_.runs[missing[i]] = std::move(records[i]);
   }
@@ -303,8 +289,8 @@ class GrowingSweep {
 
   ConfigFile& config_;
   const SweepOptions& options_;
+  ResultFolder& folder_;
   const std::size_t points_{config_.points.size()};
-  ResultFolder folder_{options_.folder, {}};
   Runner runner_{{.jobs = options_.jobs, .progress = options_.progress}};
   ThroughputMeter meter_;
   SweepResult sweep_;
@@ -351,24 +337,24 @@ std::vector<std::uint32_t> planned_seeds(std::size_t points, double requests, bo
 }
 
 SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options) {
-  ResultFolder folder{options.folder, {}};
-  const ResultInventory earlier{options.folder};
+  check_sweep_tables(config, options.csv, options.outputs);
+  ResultFolder folder{options.folder, config, options.outputs};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   ThroughputMeter meter;
-  SweepResult sweep{execute_runs(runner, meter, config, options, &folder)};
+  SweepResult sweep{execute_runs(runner, meter, config, options, folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
   if (!config.challenges.empty()) add_further_runs_of_verdict(config, options.jobs, sweep);
   check_expectations_and_write_summary(config, sweep, options, folder);
-  sweep.replaced_other_settings = earlier.has_lost_results(files_of_skipped_runs(config, sweep));
   return sweep;
 }
 
 std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const SweepPart& part,
                                            const SweepOptions& options) {
-  check_writable(options.folder / "index.csv");
+  check_sweep_tables(config, options.csv, options.outputs);
+  ResultFolder folder{options.folder, config, options.outputs, ResultFolder::Share::part};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   ThroughputMeter meter;
-  return execute_runs(runner, meter, config, options, nullptr, part);
+  return execute_runs(runner, meter, config, options, folder, part);
 }
 
 SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& given) {
@@ -385,14 +371,12 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
                        options.budget) == 1) {
     options.carried_seeds = kMinReplications;
   }
-  const ResultInventory earlier{options.folder};
+  check_sweep_tables(config, options.csv, options.outputs);
+  ResultFolder folder{options.folder, config, options.outputs};
   for (;;) {
     if (options.run_length) set_run_length(config, *options.run_length);
-    GrowingSweep sweep{config, options};
-    if (std::optional<SweepResult> result = sweep.run()) {
-      result->replaced_other_settings = earlier.has_lost_results({});
-      return std::move(*result);
-    }
+    GrowingSweep sweep{config, options, folder};
+    if (std::optional<SweepResult> result = sweep.run()) return std::move(*result);
     options.budget = std::floor(sweep.unspent_budget());  // summary.json has a whole number
     options.run_length = options.run_length->longer();
     options.so_far = {};

@@ -49,6 +49,7 @@ struct SweepOptions {
   /// The length of the runs to start with, in place of the config's; see shortest_run_length().
   std::optional<RunLength> run_length{};
   std::vector<PointCost> point_costs{};  ///< see ResultStore
+  OutputRules outputs{};                 ///< for `folder` and `csv`
 };
 
 struct SweepResult {
@@ -60,7 +61,6 @@ struct SweepResult {
   bool settled{};  ///< more seeds would change nothing; set by execute_sweep_until_settled()
   std::optional<RunLength> run_length{};  ///< the length of the runs, if the sweep chose it
   double budget{kRequestBudget};          ///< what shorter runs had left of SweepOptions::budget
-  bool replaced_other_settings{};         ///< results of other settings or another model are gone
   std::optional<BreakingPoint> breaking_point{};
   std::optional<GrowthLimit> growth_limit{};
   SeedChecks seed_checks{};

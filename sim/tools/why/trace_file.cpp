@@ -9,7 +9,6 @@
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
-#include "sim/records/whole_file.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/ranking/design_names.h"
 
@@ -343,9 +342,10 @@ void require_single_run_config(const ConfigFile& config, const std::string& opti
   }
 }
 
-void validate_trace_output(const ConfigFile& config, const std::string& file) {
+void validate_trace_output(const ConfigFile& config, const std::string& file,
+                           const OutputRules& rules) {
   require_single_run_config(config, "--trace-out " + file);
-  check_writable(file);
+  check_output(file, Output::trace, rules);
 }
 
 NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest) {
@@ -353,14 +353,16 @@ NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest)
 }
 
 std::string write_trace(const Terminal& terminal, const ConfigFile& config,
-                        const NotableRequests& requests, const std::string& file, bool quiet) {
+                        const NotableRequests& requests, const std::string& file,
+                        const OutputRules& rules, bool quiet) {
   const Scenario& scenario = *config.first;
   ProgressBar progress{terminal, quiet};
   const RequestTrace trace = trace_requests(scenario, requests, [&](const RunProgress& p) {
     progress.show(p.completed_fraction(), 0, "trace");
   });
   progress.clear();
-  write_atomically(file, format_chrome_trace(trace, scenario.operations(), config.name));
+  write_output(file, Output::trace, format_chrome_trace(trace, scenario.operations(), config.name),
+               rules);
   const auto slowest = std::ranges::count(trace.requests, true, &TracedRequest::slowest);
   return fmt::format("Trace: {} (the {} slowest requests and {} others; open in ui.perfetto.dev)",
                      file, slowest, trace.requests.size() - static_cast<std::size_t>(slowest));

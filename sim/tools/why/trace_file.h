@@ -8,6 +8,7 @@
 #include "sim/scenario/request_trace.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/runs/own_files.h"
 
 namespace shardsim {
 
@@ -16,8 +17,9 @@ namespace shardsim {
 /// Throws UsageError unless the config has exactly one point and is not a lab study. The message
 /// begins with `option`.
 void require_single_run_config(const ConfigFile& config, const std::string& option);
-/// Checks that the config has a single run to trace and that `file` is writable.
-void validate_trace_output(const ConfigFile& config, const std::string& file);
+/// Checks that the config has a single run to trace and that `file` may be written.
+void validate_trace_output(const ConfigFile& config, const std::string& file,
+                           const OutputRules& rules);
 
 /// A run observer that picks the slowest requests, and a random sample for comparison.
 NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest = 10);
@@ -25,7 +27,8 @@ NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest 
 /// Reruns the config's point and writes a trace of the picked requests. Returns the output line
 /// that names the file.
 std::string write_trace(const Terminal& terminal, const ConfigFile& config,
-                        const NotableRequests& requests, const std::string& file, bool quiet);
+                        const NotableRequests& requests, const std::string& file,
+                        const OutputRules& rules, bool quiet);
 
 /// The components of a request's latency, by their names in traces and in the output of `why`.
 inline constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 7> kLatencyColumns{

@@ -8,7 +8,6 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/tools/ranking/design_names.h"
-#include "sim/tools/runs/result_folder.h"
 #include "sim/tools/scorecard/decision/scorecard.h"
 #include "sim/tools/scorecard/runs/short_runs.h"
 
@@ -94,8 +93,6 @@ class ScorecardRuns {
     for (const std::size_t run : runs) {
       if (records_.contains(run) || std::ranges::count(further, run) > 0) continue;
       records_[run] = {.point = config_.points[run].values, .seed = config_.points[run].seed};
-      if (store_.owner != nullptr && !config_.notes.is_quick)
-        store_.owner->discard(result_name(config_, run));
     }
     std::erase_if(further, [this](std::size_t run) { return records_.contains(run); });
     runner_.plan_runs(static_cast<double>(runner_.runs() + further.size()));
