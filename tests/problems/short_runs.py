@@ -113,6 +113,17 @@ class ShortRuns(CommandTest):
         self.assertIn('Recommended: "fast"',
                       self.words("sweep", PROBLEM, "--quick", "--seeds=3", "--merge", "--out=r", **FOUR_CORES))
 
+    def test_search_confirms_a_failure_that_only_a_pause_has_caused(self):
+        # A get takes 220 us, and a node is paused for half of the time: 30,000 gets/s need 13.2 nodes.
+        config = {"system": "kv_store", "workload": {"mix": {"get": 1}, "keys": {"distribution": "uniform"}},
+                  "cluster": {"node": {"cores": 1, "pauses": {"every": "20ms", "length": "10ms"}}},
+                  "challenges": {"normal": {}}}
+        text = self.say("capacity", config, "--rate=30k", "--json", nodes=4, zones=1, replicas=1, strategy="modulo")
+        found = json.loads(text)["strategies"][0]
+        self.assertEqual(found["nodes"]["value"], 14)
+        failures = [trial["screened"] for trial in found["trials"] if trial["nodes"] == found["fails_at"]]
+        self.assertIn(False, failures)
+
     def test_fullest_node_is_within_two_percent_although_keys_are_sampled(self):
         # A node's 50,000 or more keys vary by under 0.5% under these hashes, so the fullest has up to 1.02x.
         for nodes in (10, 2000):

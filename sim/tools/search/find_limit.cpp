@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 #include <numeric>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -26,15 +27,18 @@ constexpr int kAimedRuns = 4;
 /// *position* is an index of the values, from the easiest to the hardest.
 class LimitFinder {
  public:
+  /// Short runs of the tests in `refuted` are ignored, since a full run has contradicted one.
   LimitFinder(const SearchAxis& axis, const SearchGoal& goal, const std::vector<std::size_t>& tests,
-              TrialStore& trials)
+              const std::set<std::size_t>& refuted, TrialStore& trials)
       : axis_(axis), goal_(goal), trials_(trials), values_(axis.values) {
     SHARDSIM_CHECK(!values_.empty() && !tests.empty(), "a search has values and tests");
     if (axis.is_capacity) std::ranges::reverse(values_);
-    for (const std::size_t id : tests) tests_.push_back({id});
+    for (const std::size_t id : tests)
+      tests_.push_back({.id = id, .needs_full_runs = refuted.contains(id)});
     for (Test& test : tests_) {
       for (const LoadOutcome* trial : trials.known(test.id)) {
-        if (can_bracket(*trial)) record(test, *trial);
+        if (can_bracket(*trial) && !(test.needs_full_runs && trial->is_short()))
+          record(test, *trial);
       }
     }
   }
@@ -77,7 +81,7 @@ class LimitFinder {
     return position >= 0 && value_at(position) == trial.load ? position : -1;
   }
 
-  /// A failure rules out its value permanently, while a pass is confirmed at the answer.
+  /// A failure rules out all harder values, so it must be decided. Any pass can guide the search.
   bool can_bracket(const LoadOutcome& trial) const {
     return goal_.is_met_by(trial) || goal_.is_decided_by(trial);
   }
@@ -141,7 +145,7 @@ class LimitFinder {
     }
     // What the first seed alone has shown no longer counts.
     if (!goal_.is_met_by(worst) && !test.depends_on_seed)
-      test = {.id = test.id, .depends_on_seed = true};
+      test = {.id = test.id, .depends_on_seed = true, .needs_full_runs = test.needs_full_runs};
     return record(test, worst);
   }
 
@@ -387,7 +391,15 @@ class LimitFinder {
 
 Bracket find_limit(const SearchAxis& axis, const SearchGoal& goal,
                    const std::vector<std::size_t>& tests, TrialStore& trials) {
-  return LimitFinder{axis, goal, tests, trials}.find();
+  std::set<std::size_t> refuted;
+  while (true) {
+    Bracket found = LimitFinder{axis, goal, tests, refuted, trials}.find();
+    if (!found.failed || !found.failed->is_short() || refuted.contains(found.failed_test))
+      return found;
+    found.failed = trials.at({found.failed_test, found.failed->load});
+    if (!goal.is_met_by(*found.failed)) return found;
+    refuted.insert(found.failed_test);
+  }
 }
 
 std::vector<std::size_t> first_tests(std::size_t count) {

@@ -33,7 +33,7 @@ struct Bracket {
 
 /// Each test runs until it has passed once, and its demand predicts its limit. The bracket is then
 /// narrowed in the limiting test alone, and the others run at its passing end. One that fails there
-/// becomes the limiting test. Short runs find the bracket, and full runs confirm it.
+/// becomes the limiting test. Short runs find the bracket, and full runs confirm both its ends.
 Bracket find_limit(const SearchAxis& axis, const SearchGoal& goal,
                    const std::vector<std::size_t>& tests, TrialStore& trials);
 
