@@ -6,6 +6,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"
+#include "tests/support/kept_key_names.h"
 
 namespace shardsim {
 
@@ -15,7 +16,9 @@ inline std::string lab_text(const std::string& section, std::uint64_t seed = 1,
                             std::size_t threads = 1) {
   const std::string config =
       R"({"system": "lab", "seed": )" + std::to_string(seed) + R"(, "lab": )" + section + "}";
-  const ConfigFile file = config_from_text(config, "c.json", {}, built_in());
+  Registries registries = built_in();
+  registries.key_names = kept_key_names();
+  const ConfigFile file = config_from_text(config, "c.json", {}, registries);
   RunOptions options;
   options.threads = threads;
   return run_scenario(file.scenario(0), options).metrics;

@@ -10,7 +10,6 @@
 #include "sim/config/reader.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/scenario/study.h"
-#include "tests/support/kept_key_names.h"
 
 /// Helpers that configure and run a lab study: an experiment that needs no cluster simulation.
 namespace shardsim::lab_tests {
@@ -29,7 +28,7 @@ inline nlohmann::json answer(const StudyKind& kind, const std::string& parameter
   const std::unique_ptr<Study> study = study_with(kind, parameters);
   EXPECT_TRUE(study->objections().empty()) << study->objections().front();
   JsonSink sink;
-  study->run({.seed = seed, .key_names = kept_key_names()}, sink);
+  study->run({.seed = seed}, sink);
   return nlohmann::json::parse(sink.take());
 }
 

@@ -37,6 +37,7 @@ const std::vector<Rule> kRules = {
       "sim/cluster/derived_quantities.h",
       "sim/cluster/featured_metrics.h",
       "sim/cluster/join_relief.h",
+      "sim/cluster/key_names.h",
       "sim/cluster/limits.h",
       "sim/cluster/read_guarantees.h",
       "sim/cluster/schema_facts.h",
