@@ -4,7 +4,6 @@
 #include <utf8cpp/utf8.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "sim/engine/error.h"
@@ -45,14 +44,14 @@ std::string utf16_to_utf8(std::string_view bytes, std::string_view mark, const s
                           std::uint64_t line) {
   std::u16string units(bytes.size() / 2, u'\0');
   for (std::size_t i = 0; i < units.size(); ++i) units[i] = utf16_unit_at(bytes, 2 * i, mark);
-  std::string text;
+  std::string text(3 * units.size(), '\0');  // a unit takes at most three bytes
   const auto invalid = [&](const char* cause) {
     return UsageError(Problem{.what = fmt::format("invalid UTF-16: {}", cause),
                               .instead = "export the file again, preferably as UTF-8",
                               .place = fmt::format("{}:{}", name, line + count_line_breaks(text))});
   };
   try {
-    utf8::utf16to8(units.begin(), units.end(), std::back_inserter(text));
+    text.erase(utf8::utf16to8(units.begin(), units.end(), text.begin()), text.end());
   } catch (const utf8::exception&) {
     throw invalid("a surrogate lacks its partner");
   }
