@@ -142,6 +142,26 @@ test('of hundreds of nodes, rings right below the buttons show what moves', asyn
   assert.deepEqual(page.errors, []);
 });
 
+test('refused keys get no charts of earlier keys, and a file’s keys are their bytes', async () => {
+  const page = await open();
+  const choose = (bytes) =>
+    page.evaluate((all) => {
+      const files = new DataTransfer();
+      files.items.add(new File([new Uint8Array(all)], 'keys.txt'));
+      const input = document.querySelector('.own input[type=file]');
+      input.files = files.files;
+      input.dispatchEvent(new Event('change'));
+    }, [...Buffer.from(bytes, 'latin1')]);
+  const chartsHeight = () => page.$eval('.compared', (e) => e.clientHeight);
+  await choose('alice,900\nbob,50\ncarol\n');
+  await page.waitForFunction(() => document.querySelector('.status').textContent.includes('line 3'));
+  assert.equal(await chartsHeight(), 0);
+  await choose('M\xfcller\nM\xf6ller\n');
+  await page.waitForFunction(() => document.querySelector('.status').textContent.startsWith('2 distinct keys'));
+  assert.ok((await chartsHeight()) > 0);
+  assert.deepEqual(page.errors, []);
+});
+
 test('a million pasted keys are counted', async () => {
   const page = await open();
   await page.evaluate(() => {

@@ -542,7 +542,7 @@ TEST(Trace, RejectsDevicesAndFilesWithEndlessLines) {
   EXPECT_EQ(build_error(trace_section("/dev/zero"), ""),
             "/dev/zero: is a device, not a file: it may have no end");
   const Folder folder;
-  const std::string endless(LineReader::kMaxSkippedBytes + 2 * LineReader::kMaxLineBytes, '\0');
+  const std::string endless(LineReader::kMaxSkippedBytes + 2 * LineReader::kMaxLineBytes, '0');
   folder.file("zeros.csv", "t,k\n1,a\n" + endless);
   folder.file("zeros.csv.zst", compressed("t,k\n1,a\n" + endless));
   for (const std::string file : {"zeros.csv", "zeros.csv.zst"}) {
