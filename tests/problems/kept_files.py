@@ -31,7 +31,8 @@ class FilesTest(CommandTest):
 
     def nodes(self, pattern: str) -> list[int]:
         """The cluster size of each result that matches."""
-        return [json.loads(path.read_text())["config"]["cluster"]["nodes"] for path in sorted(self.folder.glob(pattern))]
+        results = [json.loads(path.read_text()) for path in sorted(self.folder.glob(pattern))]
+        return [result["config"]["cluster"]["nodes"] for result in results]
 
     def sweep(self, *options: str, config: Any = SWEEP, **settings: Any) -> str:
         return str(self.words("sweep", config, *options, **settings))

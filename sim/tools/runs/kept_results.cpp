@@ -16,6 +16,7 @@
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/result_members.h"
+#include "sim/tools/values/selection.h"
 
 namespace shardsim {
 
