@@ -178,13 +178,19 @@ TEST(ExpectedTimes, NameTheWindowOfASingleChallenge) {
 const std::string kThreeLengths = kMinuteOfLoad + R"(, "rank_by": "p99", "replications": 2,
     "sweep": {"grid": {"/duration": ["100ms", "300ms", "200ms"]}})";
 
+/// Leaves the current folder as an interrupted sweep would.
+void store_runs(const ConfigFile& config, const std::vector<std::size_t>& runs) {
+  ResultFolder owner{".", config, {}};
+  Runner{{}}.run(config, runs, {.folder = ".", .owner = &owner});
+}
+
 TEST(ExpectedTimes, OmitStoredRuns) {
   const InFreshFolder folder{"stored_cost"};
   const ConfigFile config = config_of_settings(kThreeLengths);
   const std::vector<RunEstimate> estimates(3, {.takes_s = 1000});
   const SweepShape shape{.options = {.folder = ".", .jobs = 1}};
   EXPECT_NEAR(sweep_cost(config, estimates, shape).time.wall_s, 6000, 100);
-  Runner{{}}.run(config, std::vector<std::size_t>{0, 3}, {.folder = "."});
+  store_runs(config, {0, 3});
   EXPECT_NEAR(sweep_cost(config, estimates, shape).time.wall_s, 4000, 100);
 }
 
@@ -194,7 +200,7 @@ TEST(ExpectedTimes, IncludeTheChallengesThatAnInterruptedSweepHasLeft) {
       "challenge": {"at": "10ms", "adapt": "0s", "window": "50ms", "min_requests": 0},
       "challenges": {"surge": {"rate_factor": 2}})");
   const std::vector<RunEstimate> estimates(2, {.takes_s = 1000});
-  Runner{{}}.run(config, std::vector<std::size_t>{0}, {.folder = "."});
+  store_runs(config, {0});
   EXPECT_NEAR(sweep_cost(config, estimates, {.options = {.folder = ".", .jobs = 1}}).time.wall_s,
               1000, 100);
 }
