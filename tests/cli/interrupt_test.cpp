@@ -160,6 +160,8 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
       ASSERT_TRUE(command.until_exists("results/long/001_20ms.json"));
       command.interrupted_by(signal);
     }
+    EXPECT_EQ(said_after_announcement().find("results/long.1/") != std::string::npos,
+              signal == SIGINT);
     EXPECT_EQ(files_in("results/long"),
               (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json"}));
     const Spoken report = say({"report", "results/long.1", "--data", "data.json"});

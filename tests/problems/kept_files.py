@@ -46,6 +46,13 @@ class DefaultPaths(FilesTest):
         self.assertEqual(self.names("results"), ["c.1.json", "c.2.json", "c.json"])
         self.assertEqual(self.nodes("results/*"), [4, 5, 6])
 
+    def test_plain_run_keeps_a_measured_max_throughput(self) -> None:
+        self.say("run", SINGLE, "-q", "--rank-by=max_throughput")
+        measured = self.text("results/c.json")
+        self.assertGreater(json.loads(measured)["carried_per_s"][0], 0)
+        self.say("run", SINGLE, "-q")
+        self.assertEqual(self.text("results/c.1.json"), measured)
+
     def test_simultaneous_runs_keep_every_result(self) -> None:
         self.put("c.json", json.dumps(SINGLE))
         runs = [subprocess.Popen([BINARY, "run", "c.json", f"--set=nodes={nodes}"], cwd=self.folder,
@@ -123,6 +130,34 @@ class NamedPaths(FilesTest):
         self.assertEqual((self.names("o"), self.text("o/r.1/summary.json")), (["r", "r.1"], summary))
         self.assertIn("4 of 4 runs were cached", self.sweep("--out=o/r", config=CARD))
         self.assertEqual(self.text("o/r/summary.json"), summary)
+
+    def test_selection_in_the_config_keeps_the_wider_result(self) -> None:
+        self.sweep("--out=r", config=CARD)
+        summary = self.text("r/summary.json")
+        self.sweep("--out=r", config={**CARD, "select": {"designs": ["ring"]}})
+        self.assertEqual(self.text("r.1/summary.json"), summary)
+
+    def test_selection_keeps_the_wider_result_of_a_search(self) -> None:
+        designs = {**SINGLE, "designs": CARD["designs"]}
+        for command, *options in (("capacity", "--seeds=2"), ("why",)):
+            self.say(command, designs, *options, f"--out={command}.json")
+            whole = self.text(f"{command}.json")
+            self.say(command, designs, *options, f"--out={command}.json", "--design=ring")
+            self.assertEqual(self.text(f"{command}.1.json"), whole)
+
+    def test_rerun_does_not_replace_the_sweep_that_it_checks(self) -> None:
+        self.sweep("--out=r")
+        result = self.text("r/000_ring.json")
+        self.say("run", "r", "--out=r/", "--fresh", status=2)
+        self.assertEqual((self.names("."), self.text("r/000_ring.json")), (["c.json", "r"], result))
+
+    def test_data_of_a_report_does_not_replace_a_search(self) -> None:
+        self.say("why", SINGLE, "--out=why.json")
+        search = self.text("why.json")
+        for _ in range(2):
+            self.say("report", "why.json", "--data=data.json")
+        self.say("report", "data.json", "--data=why.json", status=2)
+        self.assertEqual(self.text("why.json"), search)
 
     def test_single_cell_keeps_quick_scorecard(self) -> None:
         self.sweep("--out=r", "--quick", config=CARD)

@@ -256,11 +256,27 @@ TEST_F(StoredFormat, FormatThatNeverExistedIsRefused) {
   }
 }
 
-TEST_F(StoredFormat, DamagedFileOfAnOlderFormatIsAUsageError) {
+TEST_F(StoredFormat, TableKeepsItsRowsHoweverAnEditorEndsIt) {
+  const std::string table = read_entire_file("sweep/points.csv");
+  write_atomically("sweep/points.csv", table.substr(0, table.size() - 1));
+  EXPECT_EQ(output_of({"migrate", "sweep/points.csv"}), table);
+  write_atomically("sweep/points.csv", table + "\n");
+  EXPECT_EQ(output_of({"migrate", "sweep/points.csv"}), table + "\n");
+}
+
+TEST_F(StoredFormat, OutputOfCapacityIsNotReadAsAConfig) {
+  const Spoken s = say({"run", "max_throughput_stdout.json"});
+  EXPECT_EQ(s.status, 2);
+  EXPECT_NE(s.err.find("has no config"), std::string::npos) << s.err;
+}
+
+TEST_F(StoredFormat, DamagedFileIsAUsageError) {
   edit("plain.json", [](Json& result) { result["metrics"]["ops"]["get"]["latency_us"] = 1; });
   edit("sweep/summary.json", [](Json& summary) { summary["set"] = {1}; });
   write_atomically("cut.json", read_entire_file("events.json").substr(0, 20'000));
-  for (const char* file : {"plain.json", "sweep/summary.json", "cut.json", "configs/small.json"}) {
+  write_atomically("new.json", output_of({"migrate", "events.json"}).substr(0, 20'000));
+  for (const char* file :
+       {"plain.json", "sweep/summary.json", "cut.json", "new.json", "configs/small.json"}) {
     const Spoken s = say({"migrate", file});
     EXPECT_EQ(s.status, 2) << file;
     EXPECT_NE(s.err.find(file), std::string::npos) << s.err;

@@ -44,6 +44,7 @@ TEST(RemovedNames, OnTheCommandLineNameTheirSuccessor) {
   write_atomically("c.json", R"({"duration": "200ms", "warmup": "50ms"})");
   const std::string target = "/cluster/autoscaling/target_utilization";
   expect_successor({"capacity", "c.json", "--objective", "p99 < 5ms"}, "--slo");
+  expect_successor({"check", "video", "--set", "catalogue.file=v.csv"}, "/video/catalog");
   expect_successor({"run", "c.json", "--set", "cluster.autoscaling.target_utilisation=0.4"},
                    target);
   expect_successor({"run", "c.json", "--over", "cluster.autoscaling.target_utilisation=0.4,0.5"},

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <csignal>
+#include <filesystem>
 #include <mutex>
 #include <string>
 #include <system_error>
@@ -12,6 +13,7 @@
 
 #include "sim/plugins/plugin_process.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/runs/result_folder.h"
 #include "sim/tools/sweep/shared_sweep.h"
 
 namespace shardsim {
@@ -30,9 +32,12 @@ void handle_signals(sigset_t signals) {
   file_write_mutex().lock();    // never unlocked, so that no further write starts
   if (mpi_task_index() == 0) {  // under mpirun, only one process prints
     const std::string last = last_written_path();
+    const std::string moved =
+        last.empty() ? "" : note_on_moved_sweep(std::filesystem::path{last}.parent_path());
     const std::string message =
         std::string{isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : ""} + "shardsim: interrupted: " +
-        (last.empty() ? "nothing was written" : "what was written last is " + last) + "\n";
+        (last.empty() ? "nothing was written" : "what was written last is " + last) +
+        (moved.empty() ? "" : "; " + moved) + "\n";
     static_cast<void>(!::write(STDERR_FILENO, message.data(), message.size()));
   }
   ::_exit(128 + signal);

@@ -1,8 +1,10 @@
 #include <CLI/CLI.hpp>
+#include <nlohmann/json.hpp>
 #include <ostream>
 #include <string>
 #include <vector>
 
+#include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/stored/migrate.h"
@@ -27,6 +29,8 @@ int print_migrated_files(const Session& session, const MigrateArguments& argumen
     if (!is_table && !is_stored_json(text))
       throw UsageError(file +
                        R"(: is not a result file; "shardsim run" creates one from a config)");
+    // migrate() does not parse the current format. Our parser locates the damage.
+    if (!is_table && !nlohmann::ordered_json::accept(text, true)) parse_json(text, file);
     session.terminal.out << text;
   }
   return kGood;

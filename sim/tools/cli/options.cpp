@@ -182,12 +182,17 @@ void add_output_option(CLI::App& command, const char* names, std::string& path,
 }
 
 OutputRules output_rules(const CLI::App& command, const Terminal& terminal) {
-  const auto is_set = [&](const char* name) {
-    const CLI::Option* flag = command.get_option_no_throw(name);
-    return flag != nullptr && !flag->empty() && flag->as<bool>();
+  const auto is_given = [&](const char* name) {
+    const CLI::Option* option = command.get_option_no_throw(name);
+    return option != nullptr && !option->empty();
+  };
+  const auto is_set = [&](const char* flag) {
+    return is_given(flag) && command.get_option(flag)->as<bool>();
   };
   return {.is_default = is_set("--out-is-default"),
           .overwrite = is_set("--overwrite"),
+          .is_selection = is_set("--quick") ||
+                          std::ranges::any_of(kSelectionOptions, is_given, &SelectionOption::name),
           .note = [&](const std::string& note) { print_message(terminal, "note: " + note); }};
 }
 

@@ -509,6 +509,7 @@ int run_config(const Session& session, const RunArguments& given) {
       .add_plugins = a.add_plugins && !registered_plugins(session.registries).empty()};
   add_swept_values(a.over, overrides);
   const bool is_rerun = is_sweep_folder(file);
+  if (is_rerun) protect_input_file(std::filesystem::path{file} / "summary.json");
   ConfigFile config = is_rerun ? load_config_of_stored_sweep(file, overrides, session.registries)
                                : load_config(file, overrides, session.registries);
   if (!a.plan_format.empty()) require_several_tables(config, a.plan_format);

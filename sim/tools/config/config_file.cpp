@@ -269,6 +269,8 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
         "{}: is the data of a report, and has no config; run its scenario: shardsim run {}", file,
         name == nullptr ? "NAME" : name->text));
   }
+  if (root.find("strategies") != nullptr && root.find("format") != nullptr)
+    throw UsageError(file + ": is the output of `capacity`, and has no config; `report` opens it");
   apply_setting_renames(root, file);
   locate_files_of_options(overrides, config.folder);
   std::optional<JsonValue> as_given;

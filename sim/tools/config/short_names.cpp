@@ -8,6 +8,7 @@
 #include <set>
 
 #include "sim/config/outline.h"
+#include "sim/config/removed_names.h"
 #include "sim/config/spellings.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/known_names.h"
@@ -93,6 +94,7 @@ std::string name_in_section_of_system(const std::string& name, std::string_view 
   const std::string first = pointer.substr(1, pointer.find('/', 1) - 1);
   if (std::ranges::count(taken, first) > 0) return name;
   const std::string section = fmt::format("/{}", system);
+  if (!removed_path_hint(section + pointer).empty()) return section + pointer;  // for its error
   return KnownSettings{registries, JsonValue::of_object()}.has(
              to_json_pointer(section + "/" + first))
              ? section + pointer

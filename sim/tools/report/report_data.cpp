@@ -556,8 +556,10 @@ void append_multiline_json(std::string& text, const Json& json, int expanded_dep
   text += line + (json.is_array() ? "]" : "}");
 }
 
+/// `search` tells this result from an export, which `report --data` may replace.
 std::string single_section_data_file(Json section) {
   const Json all{{"format", kStoredFormat},
+                 {"search", true},
                  {"left_out", Json::array()},
                  {"sections", Json::array({std::move(section)})}};
   return report_json({.json = json_text(all), .left_out = {}});

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/config/text.h"
 #include "sim/records/whole_file.h"
@@ -27,11 +28,12 @@ namespace fs = std::filesystem;
 struct SummarySettings {
   nlohmann::ordered_json config;
   std::vector<std::string> options;  ///< apart from the next
-  std::set<std::string> selection;   ///< --design, --challenge and --quick
+  std::set<std::string> selection;   ///< --design, --challenge, --quick and the config's `select`
 
   explicit SummarySettings(std::string_view summary) : config(member_of(summary, "config")) {
-    for (const char* dropped_by_selection : {"expect", "answer"}) {
-      if (config.is_object()) config.erase(dropped_by_selection);
+    if (config.contains("select")) selection.insert(json_text(config["select"]));
+    for (const char* changed_by_selection : {"select", "expect", "answer"}) {
+      if (config.is_object()) config.erase(changed_by_selection);
     }
     for (const auto& entry : member_of(summary, "set")) {
       if (!entry.is_string()) continue;

@@ -106,8 +106,9 @@ std::string result_identity(std::string_view text) {
   const auto config = member_text(text, "config");
   const auto metrics = member_text(text, "metrics_hash");
   if (!config || !metrics) return hash_of_text(text);
-  return hash_of_text(
-      fmt::format("{}{}{}", member_text(text, "config_hash").value_or(""), *config, *metrics));
+  return hash_of_text(fmt::format("{}{}{}{}", member_text(text, "config_hash").value_or(""),
+                                  *config, *metrics,
+                                  member_text(text, "carried_per_s").value_or("")));
 }
 
 std::set<std::string> result_files_in_summary(std::string_view summary) {

@@ -87,7 +87,7 @@ bool is_own_file(const fs::path& path, std::string_view text, Output kind,
     case Output::sweep_table:
       return has_columns_of_sweep(text);
     case Output::report_data:
-      return is_report_data_text(text);
+      return is_report_data_text(text) && !member_text(text, "search");
     case Output::page:
       return has_substring(text, "<title>shardsim report</title>");
     case Output::markdown:
@@ -182,7 +182,7 @@ void check_output(const fs::path& path, Output kind, const OutputRules& rules) {
 void write_output(const fs::path& path, Output kind, std::string_view text,
                   const OutputRules& rules) {
   const bool keeps_earlier =
-      kind == Output::advised_config ||
+      kind == Output::advised_config || (rules.is_selection && kind == Output::result) ||
       (rules.is_default && (kind == Output::result || kind == Output::fitted_config));
   std::optional<ReplacementLock> lock;
   std::string note;

@@ -10,8 +10,9 @@
 // The rule for every file that a command writes, by what is at its path:
 //
 //   nothing, an empty file, a device   is written
-//   a result of other settings         moves to a numbered sibling if the path is a default;
-//                                      otherwise it is replaced, with a note
+//   a result of other settings         moves to a numbered sibling if the path is a default, or if
+//                                      it may be wider than a selection; otherwise it is replaced,
+//                                      with a note
 //   an export of the same kind         is replaced
 //   an input of the command            is refused
 //   anything else                      is refused without --overwrite
@@ -23,14 +24,15 @@ namespace shardsim {
 struct CsvTable;
 
 struct OutputRules {
-  bool is_default{};  ///< the user has not named the path
-  bool overwrite{};   ///< --overwrite
+  bool is_default{};    ///< the user has not named the path
+  bool overwrite{};     ///< --overwrite
+  bool is_selection{};  ///< --design, --challenge or --quick
   /// Receives a note on a result that has moved or was replaced; may be empty.
   std::function<void(const std::string&)> note{};
 
   /// The same rules for a path that is a default if `condition` holds.
   OutputRules default_if(bool condition) const {
-    return {is_default || condition, overwrite, note};
+    return {is_default || condition, overwrite, is_selection, note};
   }
 };
 

@@ -54,6 +54,26 @@ std::set<std::string> files_in_the_way(const fs::path& folder, const ConfigFile&
   return names;
 }
 
+/// The line after a journal's title, and the rest.
+std::string_view after_title(std::string_view journal) {
+  return journal.substr(journal.find('\n') + 1);
+}
+
+/// The sibling with the earlier sweep that a folder's journal names; empty if there is none.
+fs::path sibling_in_journal(const fs::path& folder, std::string_view journal) {
+  const std::string_view line = after_title(journal);
+  if (!line.starts_with(kMadeSiblingLine) && !line.starts_with(kFoundSiblingLine)) return {};
+  const std::string_view fingerprint = line.substr(line.find(' ') + 1);
+  for (const fs::path& sibling : sibling_folders(folder)) {
+    if (fingerprint.starts_with(FolderContents{sibling}.fingerprint())) return sibling;
+  }
+  return {};
+}
+
+std::string moved_sweep_text(const fs::path& sibling) {
+  return "the earlier results are now in " + (sibling / "").string();
+}
+
 RunError another_sweep_error(const fs::path& folder) {
   return RunError(fmt::format("{}: another sweep is writing into this folder; --out names another",
                               folder.string()));
@@ -97,6 +117,11 @@ bool has_unfinished_sweep(const fs::path& folder) {
   return !file_text_or_empty(folder / kSweepJournal).empty();
 }
 
+std::string note_on_moved_sweep(const fs::path& folder) {
+  const fs::path sibling = sibling_in_journal(folder, file_text_or_empty(folder / kSweepJournal));
+  return sibling.empty() ? "" : moved_sweep_text(sibling);
+}
+
 void check_sweep_tables(const ConfigFile& config, const fs::path& csv, const OutputRules& rules) {
   if (csv.empty()) return;
   check_writable(csv / "operations.csv");
@@ -123,7 +148,7 @@ ResultFolder::ResultFolder(fs::path folder, const ConfigFile& config, OutputRule
           fmt::format("{}{}\n", kSweepLine, config_hash(settings_, config.first->content_hash()))),
       in_the_way_(files_in_the_way(folder_, config)),
       stored_(folder_) {
-  check_writable(folder_ / "index.csv");
+  check_writable(folder_ / kSweepSummaryFiles[0]);
   for (const std::string_view name : kSweepSummaryFiles)
     check_replaceable(folder_ / name,
                       name.ends_with(".csv") ? Output::sweep_table : Output::summary, rules_);
@@ -260,23 +285,18 @@ void ResultFolder::finish(std::string_view index_csv_text, std::string_view poin
 }
 
 void ResultFolder::resolve_earlier_sweep(std::string_view journal) const {
-  const std::string_view line = journal.substr(journal_title_.size());
-  const bool is_made = line.starts_with(kMadeSiblingLine);
-  if (!is_made && !line.starts_with(kFoundSiblingLine)) return;
-  const std::string_view fingerprint = line.substr(line.find(' ') + 1);
+  const fs::path sibling = sibling_in_journal(folder_, journal);
+  if (sibling.empty()) return;
+  const bool is_made = after_title(journal).starts_with(kMadeSiblingLine);
   const FolderContents now{folder_};
-  for (const fs::path& sibling : sibling_folders(folder_)) {
-    const FolderContents earlier{sibling};
-    if (!fingerprint.starts_with(earlier.fingerprint())) continue;
-    const bool is_redundant = now.covers(earlier);
-    const bool is_replaced = is_made && !rules_.is_default && now.may_replace(earlier);
-    if (is_made && (is_redundant || is_replaced)) earlier.remove();
-    if (is_redundant || !rules_.note) return;
-    return rules_.note(
-        fmt::format("{}: {}", folder_.string(),
-                    is_replaced ? "replaced results of other settings"
-                                : "the earlier results are now in " + (sibling / "").string()));
-  }
+  const FolderContents earlier{sibling};
+  const bool is_redundant = now.covers(earlier);
+  const bool is_replaced = is_made && !rules_.is_default && now.may_replace(earlier);
+  if (is_made && (is_redundant || is_replaced)) earlier.remove();
+  if (is_redundant || !rules_.note) return;
+  rules_.note(
+      fmt::format("{}: {}", folder_.string(),
+                  is_replaced ? "replaced results of other settings" : moved_sweep_text(sibling)));
 }
 
 }  // namespace shardsim

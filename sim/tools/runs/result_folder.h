@@ -26,6 +26,8 @@ std::optional<int> result_model_version(const std::filesystem::path& file);
 
 /// Whether a sweep has written results to the folder, and is running or was interrupted.
 bool has_unfinished_sweep(const std::filesystem::path& folder);
+/// Says where that sweep has moved the earlier one; empty if it has moved none.
+std::string note_on_moved_sweep(const std::filesystem::path& folder);
 
 /// Throws UsageError if the config's tables in `csv`, a folder per run, would replace a user's
 /// file, and RunError if they can't be written. An empty path means that there are no tables.

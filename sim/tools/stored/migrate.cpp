@@ -142,7 +142,8 @@ std::string read_stored_table(const std::filesystem::path& file) {
   const int format = stored_format(read_entire_file(summary), summary.string());
   if (format == kStoredFormat) return read_entire_file(file);
   std::error_code unknown;
-  const std::string stored = std::filesystem::exists(file, unknown) ? read_entire_file(file) : "";
+  std::string stored = std::filesystem::exists(file, unknown) ? read_entire_file(file) : "";
+  if (!stored.empty() && !stored.ends_with('\n')) stored += '\n';
   Json rows = rows_of_stored_table(stored);
   apply_migration_steps({StoredFile::Kind::table, file, rows}, format);
   if (rows.empty()) return read_entire_file(file);  // throws if it is missing

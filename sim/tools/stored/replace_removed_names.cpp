@@ -107,8 +107,9 @@ void replace_names_in_table(Json& rows) {
   for (std::size_t column = 0; !rows.empty() && column < rows[0].size(); ++column) {
     const std::string name = key_with_current_names(rows[0][column].get<std::string>());
     rows[0][column] = name;
-    for (Json& row : rows)
-      row.at(column) = current_value_of(name, row.at(column).get<std::string>());
+    for (Json& row : rows) {
+      if (column < row.size()) row[column] = current_value_of(name, row[column].get<std::string>());
+    }
   }
 }
 
