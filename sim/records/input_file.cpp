@@ -39,7 +39,9 @@ struct UnsupportedFormat {
   std::size_t offset{};
 };
 constexpr const char* kTarArchive = "a tar archive, not a text file; unpack it";
-/// Magic numbers of binary and compressed formats that users are likely to pass by mistake.
+constexpr const char* kMarkup =
+    "an HTML or XML document, as from a failed download; write the data as CSV";
+/// Magic numbers of the formats that users are likely to pass by mistake.
 constexpr std::array kUnsupportedFormats{
     UnsupportedFormat{{"PK\x03\x04", 4},
                       "a spreadsheet or a ZIP archive; save the sheet as CSV, or unpack it"},
@@ -52,6 +54,13 @@ constexpr std::array kUnsupportedFormats{
                       "compressed by bzip2; unpack it, or compress it by gzip or zstd"},
     UnsupportedFormat{{"PAR1\x15", 5}, "a Parquet file; write it as CSV"},
     UnsupportedFormat{{"SQLite format 3", 15}, "an SQLite database; write the table as CSV"},
+    UnsupportedFormat{"%PDF-", "a PDF document; write the data as CSV"},
+    UnsupportedFormat{"{\\rtf", "an RTF document; save it as plain text"},
+    UnsupportedFormat{"<!DOCTYPE", kMarkup},
+    UnsupportedFormat{"<!doctype", kMarkup},
+    UnsupportedFormat{"<html", kMarkup},
+    UnsupportedFormat{"<?xml", kMarkup},
+    UnsupportedFormat{"version https://git-lfs", "a Git LFS pointer; `git lfs pull` gets the data"},
     UnsupportedFormat{{"ustar\0", 6}, kTarArchive, 257},    // POSIX
     UnsupportedFormat{{"ustar  \0", 8}, kTarArchive, 257},  // GNU
 };

@@ -22,6 +22,12 @@ std::optional<double> parse_plain_weight(std::string_view text) {
   return number >= 0 && number < 1e300 ? number : std::nullopt;
 }
 
+/// Whether a word ends in punctuation, and is no abbreviation such as "Inc.".
+bool ends_clause(std::string_view word) {
+  if (word.ends_with('.')) return word.size() > 5 || word[0] < 'A' || word[0] > 'Z';
+  return word.find_last_of(",;:!?({") + 1 == word.size();
+}
+
 std::optional<WeightedKeyList> try_key_weights(const std::vector<KeyListLine>& sample,
                                                char separator, bool weight_first) {
   WeightedKeyList list{.layout = {.separator = separator, .weight_first = weight_first}};
@@ -61,7 +67,8 @@ std::optional<WeightedKeyList> try_key_weights(const std::vector<KeyListLine>& s
         list.possible_title = KeyListLine{.number = line.number, .text = std::string{key}};
     }
     ++weighted;
-    sentences += separator == ' ' && !weight_first && !is_evident_key(key) ? 1 : 0;
+    if (separator == ' ' && !weight_first && key.find(' ') != key.npos)
+      sentences += is_evident_key(std::string{key} + ' ' + std::string{weight}) ? 0 : 1;
     if (keys.insert(key).second) continue;
     // Duplicate keys suggest that the separator is part of the key, as in 52.5,13.4 and 52.5,13.7.
     if (separator != '\t' || weight_first) return {};
@@ -115,14 +122,14 @@ std::string_view strip_redis_cli_prefix(std::string_view line) {
 }
 
 bool is_evident_key(std::string_view text) {
-  constexpr std::ptrdiff_t kMaxNameWords = 4;
+  constexpr std::ptrdiff_t kMaxWords = 6;
+  if (without_enclosing_quotes(text).size() < text.size()) return true;
+  if (text.ends_with("。")) return false;  // Chinese and Japanese sentences have no spaces
   const std::size_t gap = text.find_last_of(" \t");
-  if (gap == text.npos || without_enclosing_quotes(text).size() < text.size()) return true;
-  // Letters beyond ASCII pass for capitals. "Status: OK" is a label with its value.
-  const std::string_view last_word = text.substr(gap + 1);
-  return ((last_word >= "A" && last_word < "[") || last_word >= "\x80") &&
-         std::ranges::count(text, ' ') < kMaxNameWords && text.find(": ") == text.npos &&
-         text.find_first_of("=\t") == text.npos;
+  if (gap == text.npos) return true;
+  const auto has = [&](std::string_view mark) { return text.find(mark) != text.npos; };
+  return std::ranges::count(text, ' ') < kMaxWords && !ends_clause(text.substr(gap + 1)) &&
+         std::ranges::none_of(std::array{": ", "=", "\t", "  "}, has);
 }
 
 const KeyListLine* find_text_line(const std::vector<KeyListLine>& sample) {

@@ -32,7 +32,8 @@ struct KeyListLayout {
 std::string_view strip_redis_cli_prefix(std::string_view line);
 
 /// Whether a text passes for a key without a header or option that says so: it is one word, is in
-/// quotes, or is a name of at most four words of which the last is capitalized, as in New York.
+/// quotes, or has at most six words and no mark of prose or of a report: closing punctuation, a
+/// label, an equals sign or aligned columns.
 bool is_evident_key(std::string_view text);
 
 struct KeyListLine {

@@ -211,7 +211,9 @@ TEST_F(FileFormats, CompoundKeysKeepTheirMeaningWithAWarning) {
 TEST_F(FileFormats, TextIsRefusedByEveryReaderUnlessLinesAreDeclaredAsKeys) {
   for (const char* text :
        {"The cluster was slow again on Monday.\nNobody had changed anything.\nPlease look.\n",
-        "ERROR timeout\nWARN slow\nINFO started\n",
+        "ERROR db: timeout\nWARN  slow\nINFO  started\n",
+        "Кластер был медленным.\nНикто не знал почему.\nСпасибо вам!\n",
+        "集群很慢。\n请看一下。\n谢谢。\n",
         "SSTable count: 3\nSpace used (live): 5120\nLocal read count: 70\n",
         "hot key a found with counter 5\nhot key b found with counter 6\nhot key c seen 9\n",
         "h1 (3c) -> 31 keys | 5 slots\nh2 (97) -> 35 keys | 6 slots\nh3 (8b) -> 32 keys | 7 "
@@ -241,8 +243,37 @@ TEST_F(FileFormats, OrdinaryKeysAreReadByEveryReader) {
   }
 }
 
+TEST_F(FileFormats, ShortKeysWithSpacesNeedNoHeader) {
+  for (const char* text :
+       {"cheap flights\nweather\nhow to boil an egg\n", "iPhone 15\nXbox\nGalaxy Tab 9\n",
+        "ann lee\nbob berg\nli na\n", "Tenant 1\nTenant 2\nTenant 3\n",
+        "SW1A 1AA\nM1 1AE\nW1A 0AX\n", "GET /items\nGET /orders\nPUT /cart\n",
+        "Acme Inc.\nGlobex\nBig Initech Corp.\n",
+        "cheap flights 50\nred shoes 20\npizza near me 4\n"}) {
+    save(text);
+    EXPECT_EQ(read_key_file("f", "f")->count(), 3U) << text;
+  }
+}
+
+TEST_F(FileFormats, DocumentsAreRefusedByEveryReader) {
+  std::ofstream{"c.json"} << R"({"system": "feed", "feed": {"graph": {"file": "f"}}})";
+  for (const auto& [text, cause] :
+       {std::pair{"<html>\n<body>\n<h1>404</h1>\n</body>\n</html>\n", "HTML"},
+        {"<?xml version=\"1.0\"?>\n<keys>\n<key>a</key>\n</keys>\n", "XML"},
+        {"%PDF-1.4\n<<>>\nendobj\n", "PDF"},
+        {"{\\rtf1\\ansi\nann\\\nbob}\n", "RTF"},
+        {"version https://git-lfs.github.com/spec/v1\noid sha256:4d7a\nsize 12345\n", "LFS"}}) {
+    save(text);
+    for (const Spoken& answer :
+         {say({"fit", "f"}), say({"partition", "--key-file", "f"}), say({"check", "c.json"})}) {
+      EXPECT_EQ(answer.status, 2) << text;
+      EXPECT_TRUE(shows(answer.err, {cause}));
+    }
+  }
+}
+
 TEST_F(FileFormats, OneLongKeyDoesNotSpoilAShortList) {
-  save("Paris\nRome\nFrankfurt an der Oder (Brandenburg)\nOslo\n");
+  save("Paris\nRome\nFrankfurt an der Oder (a town in Brandenburg)\nOslo\n");
   EXPECT_EQ(read_key_file("f", "f")->count(), 4U);
 }
 
