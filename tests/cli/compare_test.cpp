@@ -144,6 +144,23 @@ int status_of_gate(const char* before, const char* after, const char* limit) {
   return say({"compare", before, after, "-q", "--force", "--fail-if", limit}).status;
 }
 
+TEST_F(Compare, FailIfIsUndecidedForAMetricWithoutAValueInBothResults) {
+  run("a.json", "seed=1");
+  EXPECT_EQ(status_of_gate("a.json", "a.json", "hotspot.carried_per_s < -5%"), 4);
+  EXPECT_EQ(status_of_gate("a.json", "a.json", "hotspot.no_such_metric < -5%"), 2);
+}
+
+TEST_F(Compare, FailIfIsUndecidedIfSingleRunsWithDifferentSeedsHappenToAgree) {
+  run("a.json", "seed=1");
+  run("b.json", "seed=2");
+  const auto median = [](const char* file) {
+    return nlohmann::json::parse(
+        read_entire_file(file))["metrics"]["requests"]["latency_us"]["p50"];
+  };
+  ASSERT_EQ(median("a.json"), median("b.json"));
+  EXPECT_EQ(status_of_gate("a.json", "b.json", "p50 > +0.1%"), 4);
+}
+
 TEST_F(Compare, FailIfIsUndecidedForSingleRunsWithDifferentSeeds) {
   run("a.json", "seed=1");
   run("b.json", "seed=2");

@@ -306,7 +306,10 @@ class BaselineComparer {
     const Series x = metric_values_across_seeds(0, c.point, c.metric);
     const Series y = metric_values_across_seeds(result_index, c.point, c.metric);
     if (std::isinf(c.before.value) && std::isinf(c.after.value)) return false;
-    if (c.before.value == c.after.value && c.chance == 1) return true;
+    // Under different seeds, two single percentiles may fall into one bucket by chance.
+    const bool may_be_coincidence =
+        x.values.size() == 1 && x.seeds != y.seeds && c.before.value != 0;
+    if (c.before.value == c.after.value && c.chance == 1 && !may_be_coincidence) return true;
     if (x.seeds == y.seeds && lacks_confidence_interval(x, y)) return true;
     if (limit.is_exceeded_by(c) && has_new_outage(result_index, c.point)) return true;
     return !may_be_due_to_seed(c.metric, x, y) && p_value(y, x, limit.times) <= alpha;
@@ -320,31 +323,38 @@ class BaselineComparer {
            !std::isnan(found->mean(metric));
   }
 
+  /// Throws UsageError unless the baseline could have a value of the limit's metric.
+  void require_known_metric(const ChangeLimit& limit) const {
+    std::vector<std::string> known{kMaxThroughput};
+    for (const auto& entry : results_[0].runs[0].metrics.numbers()) known.push_back(entry.first);
+    if (std::ranges::count(known, limit.metric) > 0) return;
+    throw UsageError(fmt::format("--fail-if {}: the results have no {} in common{}", limit.text,
+                                 dotted_name(limit.metric),
+                                 did_you_mean_path(limit.metric, known)));
+  }
+
   /// Appends a LimitCheck for each point of the baseline, unless the runs show that it keeps the
   /// limit, or the metric applies to it in neither result.
   void check_regression_threshold(const ChangeLimit& limit, std::size_t result_index,
                                   ComparedResult& compared) const {
     using State = LimitCheck::State;
+    const auto is_compared = [&](const PointRuns& p) {
+      return is_measured(0, p.values, limit.metric) ||
+             is_measured(result_index, p.values, limit.metric) || p.measured_no_request();
+    };
+    const bool has_no_values = std::ranges::none_of(points_[0], is_compared);
+    if (has_no_values) require_known_metric(limit);
     std::vector<Selection> measured;
-    const std::size_t earlier_checks = compared.limits.size();
     for (const PointRuns& p : points_[0]) {
       const bool before = is_measured(0, p.values, limit.metric);
-      const bool after = is_measured(result_index, p.values, limit.metric);
-      if (before && after) {
+      if (before && is_measured(result_index, p.values, limit.metric)) {
         measured.push_back(p.values);
-      } else if (before || after || p.measured_no_request()) {
+      } else if (has_no_values || is_compared(p)) {
         compared.limits.push_back(
             {limit.text,
              {.point = p.values, .metric = limit.metric, .before = {}, .after = {}},
              before ? State::lacks_after : State::lacks_before});
       }
-    }
-    if (measured.empty() && compared.limits.size() == earlier_checks) {
-      std::vector<std::string> known;
-      for (const auto& entry : results_[0].runs[0].metrics.numbers()) known.push_back(entry.first);
-      throw UsageError(fmt::format("--fail-if {}: the results have no {} in common{}", limit.text,
-                                   dotted_name(limit.metric),
-                                   did_you_mean_path(limit.metric, known)));
     }
     for (const Selection& point : measured) {
       const double alpha = kDefaultAlpha / static_cast<double>(measured.size());  // Bonferroni
