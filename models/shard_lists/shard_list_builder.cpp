@@ -9,6 +9,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/text.h"
+#include "sim/config/unicode.h"
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 
@@ -165,7 +166,13 @@ ShardList ShardListBuilder::build(ListedBy product) {
   }
   list.has_assumed_leaders = !without_leader.empty();
   spread_leaders_by_load(list, std::move(without_leader));
-  list.topology = ListedTopology{locations_of(list.nodes), file_name_};
+  std::vector<NodeLocation> locations = locations_of(list.nodes);
+  // Events name nodes and failure domains, and a config is valid Unicode.
+  for (std::string& node : list.nodes) node = escape_invalid_utf8(node);
+  for (NodeLocation& location : locations) {
+    for (std::string& domain : location) domain = escape_invalid_utf8(domain);
+  }
+  list.topology = ListedTopology{locations, file_name_};
   return list;
 }
 

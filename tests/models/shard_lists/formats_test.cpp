@@ -264,6 +264,19 @@ TEST_F(ListedShards, TinyShardStillGetsItsShareOfRequests) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.1, 0.06);
 }
 
+TEST_F(ListedShards, EventsNameNodesAndZonesThatAreNotUtf8WithEscapes) {
+  std::ofstream{folder_ + "shards.csv"} << "shard,node,zone\na,k\xF6ln,s\xFCr\nb,ulm,nord\n";
+  const auto with = [&](const std::string& event) {
+    return run(R"({ "duration": "1s", "store": { "shards": { "file": "shards.csv" } },
+      "workload": { "arrivals": { "rate": 500 }, "keys": { "count": 600 } },
+      "events": [{ "at": "200ms", )" +
+                   event + "}] }",
+               folder_)["requests"];
+  };
+  EXPECT_EQ(with(R"("crash": ["k\\xF6ln"])"), with(R"("crash": [0])"));
+  EXPECT_EQ(with(R"("outage": ["s\\xFCr"])"), with(R"("crash": [0])"));
+}
+
 TEST_F(ListedShards, EventsCanReferToImportedNodesByName) {
   std::ofstream{folder_ + "shards.csv"}
       << "shard,node,size\na,10.0.0.2:6379,1\nb,10.0.0.10:6379,2\nc,10.0.0.9:6379,3\n";
