@@ -324,6 +324,8 @@ TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
   EXPECT_EQ(offered("shardsim report 'my\\ r'", 2), "\nmy results\n");
   EXPECT_EQ(std::system("bash -c 'source ./script; complete -p shardsim' | grep -q filenames"), 0);
   EXPECT_NE(offered("shardsim fit sma", 2).find("\nsmall.json\n"), std::string::npos);
+  EXPECT_NE(offered("shardsim migrate sma", 2).find("\nsmall.json\n"), std::string::npos);
+  EXPECT_EQ(offered("shardsim partition --spread r", 3), "\nrack\n");
   EXPECT_NE(offered("shardsim run hot_k", 2).find("\nhot_keys\n"), std::string::npos);
   EXPECT_EQ(offered("shardsim run a --format ''", 4), "\ncitus\ncsv\nlatex\nmarkdown\nvitess\n");
   EXPECT_EQ(offered("shardsim report a --format = ''", 5), "\nlatex\nmarkdown\n");

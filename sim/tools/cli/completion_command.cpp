@@ -92,7 +92,7 @@ std::string positional_argument_completion_source(const CLI::App& command) {
     if (!o->get_positional()) continue;
     const std::string name = o->get_name(true);
     if (name == "config" || name == "configs") return "configs";
-    return name == "results" || name == "file" ? "files" : command.get_name();
+    return name == "results" || name == "file" || name == "files" ? "files" : command.get_name();
   }
   return "nothing";
 }
@@ -141,6 +141,7 @@ std::string value_completion_cases(const CLI::App& program, const Registries& re
   (values["'partition --strategies'"] = strategy_names(PluginKind::placement, registries))
       .emplace_back("all");
   values["'partition --remove-order'"] = {"last", "first", "random"};
+  values["'partition --spread'"] = {"node", "rack", "zone"};
   std::string cases;
   for (const auto& [pattern, words] : values) {
     if (words.empty()) continue;
