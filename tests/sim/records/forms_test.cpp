@@ -343,7 +343,7 @@ TEST(Forms, KeyFileMetricsDoNotDependOnFileFormat) {
                }}}));
   const auto m = nlohmann::json::parse(metrics_or_error(config, "a\t1\nb\t2.5\nc\t0.5\nb\t1\n"));
   EXPECT_EQ(m["keys"], 3);
-  EXPECT_EQ(m["hot_keys"][0]["name"], "b");
+  EXPECT_EQ(m["hot_keys"][0]["name"], "<key 1>");
   EXPECT_NEAR(m["hot_keys"][0]["share"], 0.7, 1e-6);
 }
 
