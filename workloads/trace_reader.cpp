@@ -297,9 +297,11 @@ bool TraceReader::parse_operation_field(TraceRow& row) {
   const std::string_view text = current_row_field(columns_.operation);
   auto word = std::ranges::find(operation_aliases_, text, &OperationAlias::text);
   if (word == operation_aliases_.end()) {
-    const std::string name = escape_invalid_utf8(text);  // as a config has it
-    word = std::ranges::find_if(operation_aliases_, [&](const OperationAlias& w) {
-      return equal_ignoring_case(w.text, name);
+    word = std::ranges::find_if(operation_aliases_, [text](const OperationAlias& w) {
+      // A config has escapes for bytes that are not UTF-8.
+      return w.text.find('\\') == std::string::npos
+                 ? equal_ignoring_case(w.text, text)
+                 : equal_ignoring_case(w.text, escape_invalid_utf8(text));
     });
   }
   if (word != operation_aliases_.end()) {

@@ -39,12 +39,13 @@ std::uint64_t count_line_breaks(std::string_view text) {
   return static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
 }
 
-/// `bytes` start on `line` of the file `name`.
-std::string utf16_to_utf8(std::string_view bytes, std::string_view mark, const std::string& name,
-                          std::uint64_t line) {
-  std::u16string units(bytes.size() / 2, u'\0');
-  for (std::size_t i = 0; i < units.size(); ++i) units[i] = utf16_unit_at(bytes, 2 * i, mark);
-  std::string text(3 * units.size(), '\0');  // a unit takes at most three bytes
+/// Converts `text` in place. It starts on `line` of the file `name`; `units` is a buffer.
+void convert_from_utf16(std::string& text, std::string_view mark, const std::string& name,
+                        std::uint64_t line, std::u16string& units) {
+  const bool is_truncated = text.size() % 2 != 0;
+  units.resize(text.size() / 2);
+  for (std::size_t i = 0; i < units.size(); ++i) units[i] = utf16_unit_at(text, 2 * i, mark);
+  text.assign(3 * units.size(), '\0');  // a unit takes at most three bytes
   const auto invalid = [&](const char* cause) {
     return UsageError(Problem{.what = fmt::format("invalid UTF-16: {}", cause),
                               .instead = "export the file again, preferably as UTF-8",
@@ -55,8 +56,7 @@ std::string utf16_to_utf8(std::string_view bytes, std::string_view mark, const s
   } catch (const utf8::exception&) {
     throw invalid("a surrogate lacks its partner");
   }
-  if (bytes.size() % 2 != 0) throw invalid("the file ends within a character");
-  return text;
+  if (is_truncated) throw invalid("the file ends within a character");
 }
 
 }  // namespace
@@ -67,6 +67,7 @@ TextReader::TextReader(const std::string& path, std::string name, Json json)
 }
 
 void TextReader::rewind() {
+  converts_json_ = json_ != nullptr;  // looking for JSON again would allocate
   bytes_.rewind();
   start_file();
 }
@@ -98,7 +99,7 @@ void TextReader::decode_block() {
     const bool ends_in_lead_surrogate =
         block_.size() >= 2 && (utf16_unit_at(block_, block_.size() - 2, mark_) & 0xfc00) == 0xd800;
     if (ends_in_lead_surrogate) append_bytes(2);
-    block_ = utf16_to_utf8(block_, mark_, name(), next_line_);
+    convert_from_utf16(block_, mark_, name(), next_line_, units_);
   }
   const std::size_t nul = block_.find('\0');
   next_line_ += count_line_breaks(std::string_view{block_}.substr(0, nul));
@@ -132,7 +133,8 @@ std::string TextReader::encoding() const {
 
 std::string convert_to_utf8(std::string text, const std::string& name) {
   const std::string_view mark = take_byte_order_mark(text);
-  if (is_utf16_mark(mark)) return utf16_to_utf8(text, mark, name, 1);
+  std::u16string units;
+  if (is_utf16_mark(mark)) convert_from_utf16(text, mark, name, 1, units);
   return text;
 }
 

@@ -42,6 +42,7 @@ class TextReader {
   std::string_view mark_{};  ///< the file's byte-order mark; empty if it has none
   std::string block_{};      ///< decoded text, consumed up to at_
   std::size_t at_{};
+  std::u16string units_{};           ///< the block of a UTF-16 file, before its conversion
   std::uint64_t next_line_{};        ///< the line on which the next block starts
   std::unique_ptr<JsonTable> json_;  ///< JSON-to-CSV converter; null unless the file is JSON
 };

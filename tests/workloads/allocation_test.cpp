@@ -32,8 +32,11 @@ TEST(Allocations, LoopingATraceDoesNotAllocate) {
   std::string text;
   for (int i = 0; i < 500; ++i)
     text += std::to_string(i / 10) + ",key" + std::to_string(i % 37) + ",4,100,17,set,0\n";
+  std::string utf16 = "\xff\xfe";
+  for (const char c : text) utf16 += {c, '\0'};
   for (const std::string& file :
-       {folder.file("t.csv", text), folder.file("t.zst", compressed(text))}) {
+       {folder.file("t.csv", text), folder.file("t.zst", compressed(text)),
+        folder.file("wide.csv", utf16)}) {
     const auto w =
         make(R"({ "trace": { "loop": true, "file": ")" + file + R"(" } })", {.zones = 3});
     Request r{};
