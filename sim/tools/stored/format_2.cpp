@@ -33,7 +33,9 @@ using Json = nlohmann::ordered_json;
 
 /// `requests` are the metrics of all requests, or of one operation.
 void add_error_rate_from_failures(Json& requests) {
-  if (!requests.contains("latency_us") || requests["latency_us"].contains("never_fraction")) return;
+  if (!requests.contains("failed") || !requests.contains("latency_us") ||
+      requests["latency_us"].contains("never_fraction"))
+    return;
   const Json rate = json_of_number(requests.at("failed").at("total").get<double>() /
                                    requests.at("offered").get<double>());
   requests["latency_us"]["never_fraction"] = rate;
