@@ -163,7 +163,7 @@ TEST(MetricsJson, RequestCountsAndLatenciesMatchKnownValuesOfSyntheticRun) {
   EXPECT_GT(m["hotspot"]["node"]["chance"], 1);
   EXPECT_EQ(m["hotspot"]["node"]["loads"].size(), 4u);
   EXPECT_EQ(m["hotspot"]["storage"]["max_over_mean"], 1);
-  EXPECT_EQ(m["hotspot"]["key"]["hottest"][0]["name"], "key \"1\"\xef\xbf\xbd");
+  EXPECT_EQ(m["hotspot"]["key"]["hottest"][0]["name"], R"(key "1"\xFF)");
   EXPECT_EQ(m["rebalance"]["keys_moved_over_all"], 0.1);
   EXPECT_EQ(m["rebalance"]["operations"][0]["keys_moved_fraction"], 0.1);
   EXPECT_EQ(m["rebalance"]["operations"][0]["duration_s"], 5);

@@ -24,7 +24,7 @@ TEST(WrittenText, CsvOutputEscapesSpreadsheetFormulas) {
   EXPECT_EQ(format_csv_cell("=\"a\",b"), "\"'=\"\"a\"\",b\"");
   const InFreshFolder folder{"formulas"};
   std::ofstream{"keys.txt"} << "=1+1\n=1+1\nuser:1\n";
-  const Spoken said = say({"partition", "--key-file", "keys.txt", "--csv", "out"});
+  const Spoken said = say({"partition", "--key-file", "keys.txt", "--names", "--csv", "out"});
   EXPECT_EQ(said.status, 0) << said.err;
   EXPECT_NE(read_entire_file("out/hot_keys.csv").find("'=1+1"), std::string::npos);
 }
