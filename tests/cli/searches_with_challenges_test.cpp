@@ -49,7 +49,7 @@ TEST_F(SearchWithChallenges, HighestRateHoldsInRunAndTheNextOneFails) {
   const auto found = json_from({"capacity", "c.json"});
   const auto& modulo = found["strategies"][0];
   expect_text(modulo["error"], "of the data moves");
-  EXPECT_EQ(modulo["trials"].size(), 2u);
+  EXPECT_EQ(modulo["trials"].size(), 3u);  // two short runs, and the failing one in full
   const auto& jump = found["strategies"][1];
   const double rate = jump["rate_per_s"]["value"];
   EXPECT_EQ(found["best"], 1);

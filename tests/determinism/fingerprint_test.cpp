@@ -26,6 +26,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"
+#include "tests/support/kept_key_names.h"
 #include "tests/support/paths.h"
 #include "tests/support/scenario_comparisons.h"
 
@@ -33,6 +34,16 @@ namespace shardsim {
 namespace {
 
 const std::string kFile = source_path("tests/determinism/fingerprints.txt");
+
+/// The fingerprints cover which keys are the hottest, as with --names.
+const Registries& with_key_names() {
+  static const Registries registries = [] {
+    Registries all = built_in();
+    all.key_names = kept_key_names();
+    return all;
+  }();
+  return registries;
+}
 
 std::map<std::string, std::string> stored_fingerprints() {
   std::map<std::string, std::string> all;
@@ -118,11 +129,11 @@ std::vector<std::pair<std::string, ConfigFile>> replicated_studies() {
   std::vector<std::pair<std::string, ConfigFile>> studies;
   for (const auto& file : std::filesystem::directory_iterator{source_path("configs/gallery")}) {
     if (file.path().extension() != ".json") continue;
-    const ConfigFile config = load_config(file.path().string(), {}, built_in());
+    const ConfigFile config = load_config(file.path().string(), {}, with_key_names());
     if (config.first->study() == nullptr || config.replications == 1) continue;
-    studies.emplace_back(
-        "gallery/" + config.name,
-        load_config(file.path().string(), {.set = {"replications=1"}, .seed = {}}, built_in()));
+    studies.emplace_back("gallery/" + config.name,
+                         load_config(file.path().string(), {.set = {"replications=1"}, .seed = {}},
+                                     with_key_names()));
   }
   return studies;
 }
@@ -168,13 +179,13 @@ std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step,
     const auto shortened = kShortened.find(name);
     ConfigOverrides overrides;
     if (shortened != kShortened.end()) overrides.set = shortened->second;
-    configs.emplace_back(name, load_config(file.string(), overrides, built_in()));
+    configs.emplace_back(name, load_config(file.string(), overrides, with_key_names()));
   }
   configs.emplace_back("troubled",
-                       config_from_text(kFaultyClusterConfig, "troubled", {}, built_in()));
+                       config_from_text(kFaultyClusterConfig, "troubled", {}, with_key_names()));
   configs.emplace_back("drawn",
-                       config_from_text(kBoostDistributionsConfig, "drawn", {}, built_in()));
-  configs.emplace_back("short", config_from_text(kShortRunConfig, "short", {}, built_in()));
+                       config_from_text(kBoostDistributionsConfig, "drawn", {}, with_key_names()));
+  configs.emplace_back("short", config_from_text(kShortRunConfig, "short", {}, with_key_names()));
   return fingerprints(configs, comparisons);
 }
 
@@ -203,7 +214,8 @@ TEST(Fingerprint, OfSomeScenariosMatchesStoredHash) {
 TEST(Fingerprint, ResultHashDiffersForAnotherSeed) {
   const auto with_seed = [](std::uint64_t seed) {
     const ConfigOverrides overrides{.set = {"duration=4500ms"}, .seed = std::to_string(seed)};
-    return fingerprint(config_from_text(kFaultyClusterConfig, "troubled", overrides, built_in()));
+    return fingerprint(
+        config_from_text(kFaultyClusterConfig, "troubled", overrides, with_key_names()));
   };
   EXPECT_NE(with_seed(1), with_seed(2));
   EXPECT_EQ(with_seed(3), with_seed(3));
