@@ -155,6 +155,22 @@ TEST_F(PlanCommands, PlanFormatsPrintNothingElse) {
   EXPECT_TRUE(nlohmann::json::accept(succeed({"run", "shop.json", "--format", "vitess"}).out));
 }
 
+TEST_F(PlanCommands, PlanFormatsRefuseANameThatIsNotUtf8) {
+  const auto export_table = [](const std::string& table, const char* format) {
+    std::ofstream{"s.sql"} << "CREATE TABLE " << table << " (id bigint PRIMARY KEY);\n"
+                           << "SELECT * FROM " << table << " WHERE id = 1;\n";
+    succeed({"fit", "s.sql", "-o", "s.json", "--overwrite"});
+    return say({"run", "s.json", "--format", format});
+  };
+  for (const char* format : {"citus", "vitess"}) {
+    const Spoken said = export_table("k\xFCnden", format);
+    EXPECT_EQ(said.status, 2);
+    EXPECT_EQ(said.out, "");
+    EXPECT_TRUE(has(said.err, R"(k\xFCnden)")) << said.err;
+    EXPECT_EQ(export_table("künden", format).status, 0);
+  }
+}
+
 TEST_F(PlanCommands, PlanFormatIsRefusedWithoutSeveralTables) {
   std::ofstream{"one.json"} << R"({ "system": "kv_store" })";
   const Spoken said = say({"run", "one.json", "--format", "citus"});
