@@ -8,6 +8,7 @@
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
 #include "sim/records/column_roles.h"
+#include "sim/records/file_format.h"
 #include "sim/records/file_read.h"
 
 namespace shardsim {
@@ -75,6 +76,17 @@ std::optional<EdgeColumns> find_edge_columns(const TablePreview& preview) {
   return EdgeColumns{std::min(*user, *other), std::max(*user, *other)};
 }
 
+/// Throws UsageError if the file is not a graph.
+TablePreview preview_edges(LineReader& lines) {
+  FileReading reading = classify_file(lines, {.format = FileFormat::edge_list});
+  if (reading.format == FileFormat::undecided) throw UsageError(reading.ambiguity);
+  if (reading.format != FileFormat::edge_list && reading.format != FileFormat::table) {
+    throw UsageError(fmt::format("{}: has the format \"{}\", but a graph needs two users per row",
+                                 lines.name(), reading.is_log() ? reading.log_name() : "key list"));
+  }
+  return std::move(reading.preview);
+}
+
 }  // namespace
 
 std::string matrix_market_banner(LineReader& lines) {
@@ -96,7 +108,7 @@ bool EdgeReader::has_user_columns(const TablePreview& preview, bool require_dire
 EdgeReader::EdgeReader(const std::string& path, const std::string& name, bool followed_first,
                        bool undirected)
     : lines_(path, name),
-      preview_(preview_table(lines_)),
+      preview_(preview_edges(lines_)),
       rows_(lines_, preview_.words || preview_.columns.size() < 2 ? ' ' : preview_.separator,
             preview_.printed),
       undirected_(undirected) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <utility>
 
@@ -29,8 +30,6 @@ constexpr ColumnRole kKnownKeyNames{
     .names = "key id email user username customer tenant account device url path host ip name",
     .parts = "key id email url",
     .identifier = true};
-
-constexpr const char* kWholeLinesAdvice = "; --key line reads each line as a key";
 
 /// Whether a single column has a name such as email, or one such as order_id above values that are
 /// not words.
@@ -79,6 +78,38 @@ bool has_log_times(const ColumnPreview& column) {
           (column.numbers && std::ranges::all_of(column.values, is_unix_time)));
 }
 
+/// Whether a [section] comes first, and a setting follows it.
+bool starts_like_ini_file(std::vector<KeyListLine> sample) {
+  const auto is_section = [](const KeyListLine& line) {
+    return line.text.starts_with('[') && line.text.ends_with(']');
+  };
+  std::erase_if(sample, [](const KeyListLine& line) {
+    return line.text.starts_with(';') || line.text.starts_with('#');
+  });
+  const auto setting = std::ranges::find_if_not(sample, is_section);
+  return setting != sample.begin() && setting != sample.end() &&
+         setting->text.find('=') != std::string::npos;
+}
+
+/// The part of an edge that must pass for a key. Between spaces, it is the two users and all
+/// further words, without weights and times. Otherwise each user must pass.
+std::string names_of_edge(std::string_view line, const TablePreview& preview) {
+  const bool has_spaces = preview.separator == ' ';
+  const auto fields = split_at_any_of<std::string_view>(
+      line, has_spaces ? " \t,;" : std::string_view{&preview.separator, 1});
+  if (fields.size() < 2) return std::string{line};
+  if (!has_spaces) {
+    const std::string_view first = trimmed_field(fields[0]);
+    return std::string{is_evident_key(first) ? trimmed_field(fields[1]) : first};
+  }
+  std::string names = fmt::format("{} {}", fields[0], fields[1]);
+  for (std::size_t i = 2; i < fields.size(); ++i) {
+    if (is_letter(fields[i][0]) || static_cast<unsigned char>(fields[i][0]) >= 0x80)
+      names += fmt::format(" {}", fields[i]);
+  }
+  return names;
+}
+
 class FileClassifier {
  public:
   FileClassifier(LineReader& lines, const FileDeclaration& declared)
@@ -97,6 +128,8 @@ class FileClassifier {
   const TablePreview& preview() const { return reading_.preview; }
   const std::vector<ColumnPreview>& columns() const { return reading_.preview.columns; }
   bool expects(Contents contents) const { return declared_.contents == contents; }
+  bool expects_edges() const { return declared_.format == FileFormat::edge_list; }
+  bool has_named_users() const { return EdgeReader::has_user_columns(preview(), false); }
 
   FileFormat choose_format() {
     if (declared_.format == FileFormat::table) return FileFormat::table;
@@ -109,16 +142,15 @@ class FileClassifier {
     reading_.preview = preview_table(lines_);
     // No other trace has times and keys without named columns.
     if (expects(Contents::trace)) return choose_cache_trace();
+    refuse_single_json_object();
     if (const std::optional<FileFormat> format = declared_format()) {
       reading_.is_declared = true;
       return *format;
     }
-    if (is_ycsb_workload(lines_)) {
-      throw UsageError(lines_.name() + ": is a YCSB workload file, not a list of keys" +
-                       advice_to_fit(lines_.name()));
-    }
+    refuse_other_kinds_of_file();
     if (detect_redis_reply()) return FileFormat::key_list;
     if (is_twitter_cache_trace(preview())) return choose_cache_trace();
+    if (expects_edges()) return choose_for_declared_edges();
     if (!has_header()) return choose_headerless_format();
     warn_if_header_may_be_a_row();
     if (columns().size() > 1 || preview().printed || expects(Contents::table_rows) ||
@@ -135,8 +167,61 @@ class FileClassifier {
       const ToolReport* report = find_tool_report(line.text);
       if (report == nullptr) continue;
       throw UsageError(fmt::format("{}: {} as {}{}", lines_.name(), report->refusal(),
-                                   report->read_as, command_advice(kWholeLinesAdvice)));
+                                   report->read_as, advice_to_force()));
     }
+  }
+
+  /// The lines of these files would pass for keys or edges.
+  void refuse_other_kinds_of_file() const {
+    const auto refuse = [this](std::string_view kind, const std::string& advice) {
+      throw UsageError(fmt::format("{}: is {}, not a {}{}", lines_.name(), kind,
+                                   expects_edges() ? "graph" : "list of keys", advice));
+    };
+    if (is_ycsb_workload(lines_)) refuse("a YCSB workload file", advice_to_fit(lines_.name()));
+    if (expects_edges() && has_named_users()) return;
+    if (const std::optional<MeasuringTool> tool = detect_measuring_tool(lines_)) {
+      // Indexed by MeasuringTool.
+      constexpr std::array kOutputs{"the output of Redis INFO", "the output of node_exporter",
+                                    "the output of YCSB"};
+      refuse(kOutputs[static_cast<std::size_t>(*tool)],
+             command_advice("; `shardsim fit` reads it as measurements") + advice_to_force());
+    }
+    if (starts_like_ini_file(sample_key_list(lines_))) refuse("an INI file", advice_to_force());
+  }
+
+  /// The members of one object are settings or a report, rather than a row.
+  void refuse_single_json_object() const {
+    if (!lines_.text().has_synthetic_header() || preview().rows != 1) return;
+    const bool has_key =
+        !declared_.key.empty() || preview().find_column_named_any_of("key") < columns().size();
+    if (expects_edges() ? has_named_users() : has_key || !expects(Contents::keys)) return;
+    throw UsageError(fmt::format(
+        "{}: is a single JSON object, not a list; write one object per {}", lines_.name(),
+        expects_edges() ? "edge, with the members follower and followed"
+                        : "key" + command_advice(", or select a member with --key NAME")));
+  }
+
+  std::string advice_to_force() const {
+    return expects_edges() ? "; the header follower,followed declares a graph"
+                           : command_advice("; --key line reads each line as a key");
+  }
+
+  FileFormat choose_for_declared_edges() {
+    // EdgeReader reports a line with fewer than two users.
+    if (columns().size() < 2 || has_named_users() || preview().printed ||
+        (columns()[0].has_numbers() && columns()[1].has_numbers()))
+      return FileFormat::edge_list;
+    std::vector<KeyListLine> sample = sample_key_list(lines_);
+    const std::uint64_t first_line = preview().line + (preview().header ? 1 : 0);
+    std::erase_if(sample, [&](const KeyListLine& line) {
+      return line.number < first_line || line.text.starts_with('#') || line.text.starts_with('%');
+    });
+    std::vector<KeyListLine> names = sample;
+    for (KeyListLine& line : names) line.text = names_of_edge(line.text, preview());
+    const KeyListLine* text = find_text_line(names);
+    if (text == nullptr) return FileFormat::edge_list;
+    return refuse_at(sample[static_cast<std::size_t>(text - names.data())],
+                     R"(does not look like an edge, such as "ann bob")");
   }
 
   std::optional<FileFormat> declared_format() const {
@@ -226,9 +311,8 @@ class FileClassifier {
     if (expects(Contents::keys) && !has_columns()) return false;
     if (std::ranges::any_of(columns(), is_known)) return true;
     if (expects(Contents::keys) || first_row_is_prose(preview())) return false;
-    return EdgeReader::has_user_columns(preview(), false) ||
-           ((columns().size() > 2 || expects(Contents::table_rows)) &&
-            std::ranges::none_of(columns(), name_recurs_as_value));
+    return has_named_users() || ((columns().size() > 2 || expects(Contents::table_rows)) &&
+                                 std::ranges::none_of(columns(), name_recurs_as_value));
   }
 
   /// A key with a garbled weight, such as #DIV/0!, has the form of a header.
@@ -295,9 +379,8 @@ class FileClassifier {
   }
 
   FileFormat refuse_at(const KeyListLine& line, std::string_view cause) {
-    reading_.ambiguity =
-        fmt::format(R"(line {} ("{}") {}{})", line.number, field_excerpt(line.text), cause,
-                    command_advice(kWholeLinesAdvice));
+    reading_.ambiguity = fmt::format(R"(line {} ("{}") {}{})", line.number,
+                                     field_excerpt(line.text), cause, advice_to_force());
     return FileFormat::undecided;
   }
 

@@ -44,4 +44,20 @@ const ToolReport* find_tool_report(std::string_view line) {
   return found == kReports.end() ? nullptr : &*found;
 }
 
+std::optional<MeasuringTool> detect_measuring_tool(LineReader& lines) {
+  std::optional<MeasuringTool> tool;
+  lines.rewind();
+  TextLine line;
+  // Other metrics precede those of node_exporter, and log lines those of YCSB.
+  for (int i = 0; !tool && i < 2000 && lines.next(line); ++i) {
+    const std::string_view text = line.text();
+    if (i < 20 && text.starts_with("redis_version:")) tool = MeasuringTool::redis_info;
+    if (text.starts_with("[OVERALL], RunTime(ms), ")) tool = MeasuringTool::ycsb;
+    if (text.starts_with("node_cpu_seconds_total{") || text.starts_with("# HELP node_"))
+      tool = MeasuringTool::node_exporter;
+  }
+  lines.rewind();
+  return tool;
+}
+
 }  // namespace shardsim

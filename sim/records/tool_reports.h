@@ -1,8 +1,12 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "sim/records/line_reader.h"
 
 namespace shardsim {
 
@@ -21,5 +25,11 @@ struct ToolReport {
 
 /// The report that this line identifies; null if there is none.
 const ToolReport* find_tool_report(std::string_view line);
+
+/// The tools whose output `fit` reads as measurements, and which a line of it identifies.
+enum class MeasuringTool : std::uint8_t { redis_info, node_exporter, ycsb };
+
+/// Rewinds `lines` before and afterwards.
+std::optional<MeasuringTool> detect_measuring_tool(LineReader& lines);
 
 }  // namespace shardsim

@@ -13,6 +13,7 @@
 #include "sim/records/line_reader.h"
 #include "sim/records/line_sample.h"
 #include "sim/records/row_numbers.h"
+#include "sim/records/tool_reports.h"
 #include "sim/records/web_log.h"
 #include "sim/tools/measurements/load_generators.h"
 #include "sim/tools/measurements/measured_table.h"
@@ -95,15 +96,11 @@ enum class MeasurementFormat : std::uint8_t {
 
 MeasurementFormat detect_measurement_format(const std::string& file) {
   LineReader lines{file, file};
-  TextLine line;
-  // Other metrics precede those of node_exporter, and log lines those of YCSB.
-  for (int i = 0; i < 2000 && lines.next(line); ++i) {
-    const std::string_view text = line.text();
-    if (i < 20 && text.starts_with("redis_version:")) return MeasurementFormat::redis_info;
-    if (text.starts_with("[OVERALL], RunTime(ms), ")) return MeasurementFormat::ycsb;
-    if (text.starts_with("node_cpu_seconds_total{") || text.starts_with("# HELP node_")) {
-      return MeasurementFormat::node_exporter;
-    }
+  if (const std::optional<MeasuringTool> tool = detect_measuring_tool(lines)) {
+    // Indexed by MeasuringTool.
+    constexpr std::array kFormats{MeasurementFormat::redis_info, MeasurementFormat::node_exporter,
+                                  MeasurementFormat::ycsb};
+    return kFormats[static_cast<std::size_t>(*tool)];
   }
   const auto is_access = [](std::string_view text) {
     return parse_access_log_line(text).has_value();

@@ -272,6 +272,49 @@ TEST_F(FileFormats, DocumentsAreRefusedByEveryReader) {
   }
 }
 
+TEST_F(FileFormats, TextIsNotAGraph) {
+  for (const char* text :
+       {"(error) NOAUTH Authentication required.\n", "name: x\nnodes: 5\nzones: 3\n",
+        "The cluster was slow on Monday and nobody knew why\n", "1) \"ann\"\n2) \"bob\"\n",
+        "It was slow, and nobody knew why.\nIt failed, and we went home.\n",
+        "{\n  \"name\": \"x\",\n  \"nodes\": 5\n}\n", "[db]\nhost = a\nport = 5\n"})
+    EXPECT_THROW(edges_of(text), UsageError) << text;
+  EXPECT_EQ(edges_of("follower followed\nann: bob!\n"), "ann:>bob! ");
+}
+
+TEST_F(FileFormats, OrdinaryEdgeListsAreRead) {
+  for (const char* rest :
+       {"", " 0.5", " 1 1700000000", " 2024-03-01 10:00:00", " {}", " {'weight': 3}", " follows"}) {
+    EXPECT_EQ(edges_of(fmt::format("ann bob{0}\nbob   cid{0}\n", rest)), "ann>bob bob>cid ")
+        << rest;
+    EXPECT_EQ(edges_of(fmt::format("1 2{0}\n2 3{0}\n", rest)), "1>2 2>3 ") << rest;
+  }
+  EXPECT_EQ(edges_of("# Nodes: 3 Edges: 2\n# FromNodeId\tToNodeId\n0\t1\n0\t2\n"), "0>1 0>2 ");
+  EXPECT_EQ(edges_of("Ann Lee,Bob Berg,3\nBob Berg,Li Na,1\n"), "Ann Lee>Bob Berg Bob Berg>Li Na ");
+  EXPECT_EQ(edges_of("ann\tbob\t1700000000\nbob\tcid\t1700000001\n"), "ann>bob bob>cid ");
+  EXPECT_EQ(edges_of(R"({"follower": "ann", "followed": "bob"})"), "ann>bob ");
+}
+
+TEST_F(FileFormats, MeasurementsAndSettingsAreKeysOnlyIfDeclared) {
+  for (const auto& [text, cause] :
+       {std::pair{"# Server\r\nredis_version:7.2.4\r\narch_bits:64\r\nhz:10\r\n", "Redis INFO"},
+        {"node_cpu_seconds_total{cpu=\"0\"} 5\nnode_load1 2\nnode_load5 1\n", "node_exporter"},
+        {"[mysqld]\nport=3306\ndatadir=/var/lib\n", "INI"}}) {
+    EXPECT_TRUE(shows(partition(text), {"error", cause, "--key line"}));
+    EXPECT_THROW(profile_data_file({.file = "f"}), UsageError) << text;
+    EXPECT_EQ(read_key_file("f", "f", "line")->count(), 3U) << text;
+  }
+  for (const char* text : {"user:1\nuser:2\nuser:3\n", "a=b\nc=d\ne=f\n", "[a]\n[b]\n[c]\n"}) {
+    save(text);
+    EXPECT_EQ(read_key_file("f", "f")->count(), 3U) << text;
+  }
+}
+
+TEST_F(FileFormats, SingleJsonObjectIsAKeyOnlyIfDeclared) {
+  EXPECT_TRUE(shows(partition("{\n  \"name\": \"x\",\n  \"nodes\": 5\n}\n"), {"error", "JSON"}));
+  EXPECT_EQ(read_key_file("f", "f", "name")->count(), 1U);
+}
+
 TEST_F(FileFormats, OneLongKeyDoesNotSpoilAShortList) {
   save("Paris\nRome\nFrankfurt an der Oder (a town in Brandenburg)\nOslo\n");
   EXPECT_EQ(read_key_file("f", "f")->count(), 4U);
