@@ -4,6 +4,7 @@
 Method: run small commands one after the other, or at once, in one folder, and look at the files.
 """
 import json
+import pathlib
 import shutil
 import subprocess
 from typing import Any
@@ -16,6 +17,7 @@ CARD = {**TINY, "designs": {"modulo": {"strategy": "modulo"}, "ring": {"strategy
 SINGLE = {"duration": "100ms", "cluster": {"nodes": 4}, "workload": {"arrivals": {"rate": 500}, "keys": {"count": 100}}}
 SWEEP = {**SINGLE, "replications": 1, "sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}}}
 MINE = '{"mine": 1}'
+RELEASED = pathlib.Path(__file__).resolve().parents[1] / "released/results/b473cf95"
 
 
 class FilesTest(CommandTest):
@@ -151,6 +153,38 @@ class NamedPaths(FilesTest):
         self.say("run", "r", "--out=r/", "--fresh", status=2)
         self.assertEqual((self.names("."), self.text("r/000_ring.json")), (["c.json", "r"], result))
 
+    def test_rerun_simulates_though_it_could_reuse_what_it_checks(self) -> None:
+        for nodes in (4, 5):
+            self.sweep(nodes=nodes)
+        for options in (["--out=results/c"], [], []):
+            printed = self.words("run", "results/c.1", *options)
+            self.assertIn("2 of 2 results are the same", printed)
+            self.assertNotIn("cached", printed)
+
+    def test_unfinished_rerun_resumes(self) -> None:
+        self.sweep("--out=r")
+        self.say("sweep", "r", "--shard=1/2")
+        self.assertIn("1 of 2 runs were cached", self.words("run", "r"))
+
+    def test_outputs_that_collide_are_refused_before_any_is_written(self) -> None:
+        self.sweep("--out=r")
+        before = set(self.folder.rglob("*.*"))
+        for command, config, *options in (
+                ("run", SINGLE, "--out=x.y", "--trace-out=./x.y"), ("run", SINGLE, "--trace-out=results/c.json"),
+                ("run", SINGLE, "--out=x.y", "--csv=x.y"), ("run", SINGLE, "--out=t/nodes.csv", "--csv=t"),
+                ("run", SINGLE, "--seeds=2", "--out=x.y", "--trace-out=x.y"),
+                ("run", SINGLE, "--seeds=2", "--csv=x.y", "--trace-out=x.y"),
+                ("why", SINGLE, "--out=x.y", "--trace-out=x.y"), ("advise", SINGLE, "--out=x.y", "--write=x.y"),
+                ("report", "r", "--out=x.y", "--data=x.y"), ("report", "r", "--figures=x.y", "--data=x.y")):
+            self.assertIn("another output", self.say(command, config, *options, "--overwrite", status=2), options)
+            self.assertEqual(set(self.folder.rglob("*.*")), before, options)
+
+    def test_outputs_may_share_a_folder_or_a_device(self) -> None:
+        self.sweep("--out=r", "--csv=r")
+        self.say("run", SINGLE, "--out=r/one.json", "--csv=r", "--trace-out=r/trace.json")
+        self.assertLessEqual({"summary.json", "000_ring", "one.json", "nodes.csv", "trace.json"}, set(self.names("r")))
+        self.say("run", SINGLE, "--out=/dev/null", "--trace-out=/dev/null")
+
     def test_data_of_a_report_does_not_replace_a_search(self) -> None:
         self.say("why", SINGLE, "--out=why.json")
         search = self.text("why.json")
@@ -190,6 +224,45 @@ class NamedPaths(FilesTest):
         self.say("report", "advice.json", "--data=data.json")
         (section,) = json.loads(self.text("data.json"))["sections"]
         self.assertGreater(section["points"][0]["metrics"]["/metrics/requests/latency_us/p99"]["value"], 0)
+
+
+class ReleasedFiles(FilesTest):
+    def setUp(self) -> None:
+        super().setUp()
+        shutil.copytree(RELEASED, self.folder, dirs_exist_ok=True)
+
+    def test_data_of_a_report_replaces_a_search_only_with_overwrite(self) -> None:
+        self.put("migrated.json", self.say("migrate", "sizing.json"))
+        for file in ("sizing.json", "max_throughput.json", "migrated.json"):
+            search = self.text(file)
+            self.say("report", "plain.json", f"--data={file}", status=2)
+            self.assertEqual(self.text(file), search)
+            for options in (["--overwrite"], []):
+                self.say("report", "plain.json", f"--data={file}", *options)
+            self.assertNotEqual(self.text(file), search)
+
+    def test_selection_by_a_removed_value_reruns(self) -> None:
+        summary = json.loads(self.text("spellings_sweep/summary.json"))
+        config = summary["config"]
+        for change in ({"set": [*summary["set"], '/select/designs=["later"]']},
+                       {"config": {**config, "select": {"designs": ["later"]}}}):
+            self.put("spellings_sweep/summary.json", json.dumps({**summary, **change}, indent=1))
+            self.assertIn("1 of 1 results are the same", self.words("run", "spellings_sweep/"))
+            self.assertEqual([path.name for path in self.folder.glob("*_again/0*")],
+                             ["000_target_utilization-0.5_async.json"])
+
+    def test_users_name_of_a_design_is_not_migrated(self) -> None:
+        summary = json.loads(self.text("spellings_sweep/summary.json"))
+        summary["config"].update(designs={"later": {}}, select={"designs": ["later"]})
+        self.put("summary.json", json.dumps(summary))
+        self.assertEqual(json.loads(self.say("migrate", "summary.json"))["config"]["select"], {"designs": ["later"]})
+
+    def test_same_settings_under_their_current_names_replace_nothing_else(self) -> None:
+        config = self.text("configs/spellings_sweep.json").replace("utilisation", "utilization")
+        self.put("now.json", config.replace("keys_moved_fraction", "keys_moved_over_all"))
+        self.say("run", "now.json", "--over=video.by_tag=async,local", "--set=by_creator=async", "--seeds=1", "-q",
+                 "--out=spellings_sweep")
+        self.assertEqual((self.notes, list(self.folder.glob("spellings_sweep.*"))), ("", []))
 
 
 class UsersFiles(FilesTest):

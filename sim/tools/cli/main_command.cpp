@@ -26,6 +26,7 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/runs/output_claims.h"
 #include "sim/tools/values/declared_traits.h"
 #include "sim/tools/values/metric_values.h"
 
@@ -233,6 +234,7 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
   VisibleText err{given.err};
   const Terminal terminal = given.with_streams(out, err);
   clear_protected_input_files();
+  const OutputClaims claims;
   register_metric_declarations([registries] { return metric_names(registries); });
   register_setting_traits(registries);
   try {

@@ -12,6 +12,7 @@
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/report/report_page.h"
 #include "sim/tools/report/report_scorecard.h"
+#include "sim/tools/runs/output_claims.h"
 #include "sim/tools/values/selection.h"
 
 namespace shardsim {
@@ -181,13 +182,14 @@ int write_report(const Session& session, const ReportArguments& arguments) {
   if (out.empty()) out = markdown ? "report.md" : latex ? "report.tex" : "report.html";
   // Building the page can take a minute, so the path is checked first.
   const Output kind = markdown ? Output::markdown : latex ? Output::latex : Output::page;
+  const std::filesystem::path figures{arguments.figures};
+  if (!figures.empty()) OutputClaims::claim(figures / "figure.svg", Output::svg);
   if (page) check_output(out, kind, session.outputs);
   if (!arguments.data.empty()) {
     check_output(arguments.data, Output::report_data, session.outputs);
     write_output(arguments.data, Output::report_data, report_json(data), session.outputs);
     print("Data: " + arguments.data);
   }
-  const std::filesystem::path figures{arguments.figures};
   if (!figures.empty()) check_writable(figures / "figure.svg");
   const FigureFiles files{.pdf = arguments.pdf,
                           .narrow = arguments.narrow,

@@ -78,6 +78,10 @@ int exit_status_for_verdicts(const std::vector<Verdict>& verdicts) {
   return std::ranges::all_of(verdicts, &Verdict::passed) ? kGood : kExpectFailed;
 }
 
+bool changes_settings(const RunArguments& arguments) {
+  return !arguments.set.empty() || arguments.seed || !arguments.over.empty();
+}
+
 /// Runs a loaded config. Each run_…() prints its output and returns the exit status.
 class ConfigRun {
  public:
@@ -91,7 +95,7 @@ class ConfigRun {
     warnings_ = arguments_.trace_out.empty()
                     ? choose_sampling_and_warn(config_, estimates, PilotGoal::detect_saturation)
                     : config_warnings(config_, estimates, PilotGoal::detect_saturation);
-    const bool changed = !arguments_.set.empty() || arguments_.seed || !arguments_.over.empty();
+    const bool changed = changes_settings(arguments_);
     if (adds_seeds() && !is_shared_between_tasks()) {
       if (stored_sweep.empty() || changed) {
         run_length_ = shortest_run_length(config_, estimates);
@@ -517,6 +521,9 @@ int run_config(const Session& session, const RunArguments& given) {
   if (is_rerun && a.out.empty()) {
     a.out = (std::filesystem::path{file} / "").parent_path().string() + "_again";
   }
+  // A check must simulate. Only its default folder is sure to have no copy of what it checks.
+  const bool resumes = is_rerun && given.out.empty() && has_unfinished_sweep(a.out);
+  if (is_rerun && !changes_settings(a) && !a.merge && !resumes) a.fresh = true;
   if (a.once && !config.swept) {
     throw UsageError(fmt::format(
         "{}: sweeps nothing; --over /store/placement/strategy=ring,jump says what, and \"shardsim "

@@ -394,12 +394,7 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   std::filesystem::path path{arguments.write};
   if (path.empty()) path = std::filesystem::path{"results"} / (config.name + "_advised.json");
   check_output(path, Output::advised_config, session.outputs);
-  if (!arguments.out.empty()) {
-    check_output(arguments.out, Output::result, session.outputs);
-    if (path.lexically_normal() == std::filesystem::path{arguments.out}.lexically_normal() &&
-        !is_device_or_pipe(path))
-      throw UsageError(fmt::format("--out {}: is also the path of the best config", arguments.out));
-  }
+  if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
   print_settings_without_effect(t, config, arguments.quiet);
   const Verbosity level = arguments.verbosity();
   // If stdout is for programs, the log goes to stderr.

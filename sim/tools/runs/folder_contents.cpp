@@ -24,6 +24,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// "PATH=VALUE" with the value as compact JSON, since a migration keeps no spacing or bare word.
+std::string with_compact_value(const std::string& assignment) {
+  const std::size_t start = assignment.find('=') + 1;
+  const std::string text = assignment.substr(start);
+  auto value = nlohmann::ordered_json::parse(text, nullptr, false);
+  if (value.is_discarded()) value = text;
+  return assignment.substr(0, start) + json_text(value);
+}
+
 /// What a summary says of the command that wrote it.
 struct SummarySettings {
   nlohmann::ordered_json config;
@@ -37,7 +46,7 @@ struct SummarySettings {
     }
     for (const auto& entry : member_of(summary, "set")) {
       if (!entry.is_string()) continue;
-      auto option = entry.get<std::string>();
+      std::string option = with_compact_value(entry.get<std::string>());
       if (is_within(to_json_pointer(option.substr(0, option.find('='))), "/select")) {
         selection.insert(std::move(option));
       } else {
@@ -83,7 +92,8 @@ bool is_result_in_folder(const fs::path& folder, const std::string& name) {
 
 FolderContents::FolderContents(fs::path folder, std::set<std::string> further)
     : folder_(std::move(folder)),
-      summary_(file_text_or_empty(folder_ / kSweepSummaryFiles[0])),
+      summary_(migrate_if_possible(file_text_or_empty(folder_ / kSweepSummaryFiles[0]),
+                                   folder_ / kSweepSummaryFiles[0])),
       journal_(file_text_or_empty(folder_ / kSweepJournal)),
       further_(std::move(further)) {}
 

@@ -9,6 +9,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/config/parse_double.h"
 #include "sim/config/text.h"
@@ -103,12 +104,14 @@ bool has_later_format(std::string_view text) {
 }
 
 std::string result_identity(std::string_view text) {
-  const auto config = member_text(text, "config");
-  const auto metrics = member_text(text, "metrics_hash");
-  if (!config || !metrics) return hash_of_text(text);
-  return hash_of_text(fmt::format("{}{}{}{}", member_text(text, "config_hash").value_or(""),
-                                  *config, *metrics,
-                                  member_text(text, "carried_per_s").value_or("")));
+  if (!member_text(text, "config") || !member_text(text, "metrics_hash")) return hash_of_text(text);
+  // The config_hash is left out, and the config's layout: a migration changes the config's text.
+  const std::string current = migrate_if_possible(std::string{text}, {});
+  const auto member = [&](const char* name) { return member_text(current, name).value_or(""); };
+  const auto config = nlohmann::ordered_json::parse(member("config"), nullptr, false);
+  return hash_of_text(fmt::format("{}{}{}{}", member("model"),
+                                  config.is_discarded() ? member("config") : json_text(config),
+                                  member("metrics_hash"), member("carried_per_s")));
 }
 
 std::set<std::string> result_files_in_summary(std::string_view summary) {

@@ -18,6 +18,8 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/runs/kept_results.h"
+#include "sim/tools/runs/output_claims.h"
+#include "sim/tools/stored/migrate.h"
 #include "sim/tools/values/result_members.h"
 
 namespace shardsim {
@@ -38,6 +40,13 @@ bool is_run_result_text(std::string_view text) {
 
 bool is_report_data_text(std::string_view text) {
   return member_text(text, "left_out") && member_text(text, "sections");
+}
+
+/// Whether the text is known to be that of `report --data`, and not the result of a search.
+bool is_exported_data_text(std::string_view text, const fs::path& path) {
+  if (!is_report_data_text(text)) return false;
+  const std::string current = migrate_if_possible(std::string{text}, path);
+  return member_text(current, "format") && !member_text(current, "search");
 }
 
 bool is_any_result_text(std::string_view text) {
@@ -87,7 +96,7 @@ bool is_own_file(const fs::path& path, std::string_view text, Output kind,
     case Output::sweep_table:
       return has_columns_of_sweep(text);
     case Output::report_data:
-      return is_report_data_text(text) && !member_text(text, "search");
+      return is_exported_data_text(text, path);
     case Output::page:
       return has_substring(text, "<title>shardsim report</title>");
     case Output::markdown:
@@ -169,12 +178,14 @@ bool is_foreign_table(const fs::path& file, std::string_view start, const Output
 }  // namespace
 
 void check_replaceable(const fs::path& path, Output kind, const OutputRules& rules) {
+  OutputClaims::claim(path, kind);
   const std::optional<std::string> text = text_in_the_way(path);
   const std::string reason = text ? reason_to_refuse(path, *text, kind, rules) : "";
   if (!reason.empty()) throw UsageError(reason);
 }
 
 void check_output(const fs::path& path, Output kind, const OutputRules& rules) {
+  OutputClaims::claim(path, kind);  // before any folder is made
   check_writable(path);
   check_replaceable(path, kind, rules);
 }
@@ -209,6 +220,7 @@ void check_tables(const fs::path& folder, bool is_study, const OutputRules& rule
   for (const TableHeader& header : kTableHeaders) {
     const fs::path file = folder / fmt::format("{}.csv", header.table);
     if (header.is_of_study != is_study) continue;
+    OutputClaims::claim(file, Output::sweep_table);
     check_writable(file);
     if (is_foreign_table(file, header.start, rules)) throw UsageError(foreign_file_message(file));
   }

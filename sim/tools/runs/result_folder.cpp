@@ -19,6 +19,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/runs/folder_contents.h"
+#include "sim/tools/runs/output_claims.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
@@ -124,6 +125,7 @@ std::string note_on_moved_sweep(const fs::path& folder) {
 
 void check_sweep_tables(const ConfigFile& config, const fs::path& csv, const OutputRules& rules) {
   if (csv.empty()) return;
+  OutputClaims::claim(csv / "operations.csv", Output::sweep_table);
   check_writable(csv / "operations.csv");
   std::set<std::string> points;
   for (std::size_t run = 0; run < config.runs(); run += config.replications)
@@ -148,12 +150,12 @@ ResultFolder::ResultFolder(fs::path folder, const ConfigFile& config, OutputRule
           fmt::format("{}{}\n", kSweepLine, config_hash(settings_, config.first->content_hash()))),
       in_the_way_(files_in_the_way(folder_, config)),
       stored_(folder_) {
-  check_writable(folder_ / kSweepSummaryFiles[0]);
   for (const std::string_view name : kSweepSummaryFiles)
     check_replaceable(folder_ / name,
                       name.ends_with(".csv") ? Output::sweep_table : Output::summary, rules_);
   for (const std::string& name : in_the_way_)
     check_replaceable(folder_ / name, Output::result, {.overwrite = rules_.overwrite});
+  check_writable(folder_ / kSweepSummaryFiles[0]);
   if (share_ == Share::whole) lock_journal();
 }
 

@@ -133,6 +133,12 @@ std::string migrate(std::string text, const std::filesystem::path& path) {
   return migrated_json_text(text, before, std::move(after));
 }
 
+std::string migrate_if_possible(const std::string& text, const std::filesystem::path& path) try {
+  return migrate(text, path);
+} catch (const UsageError&) {
+  return text;
+}
+
 std::string read_stored_json(const std::filesystem::path& file) {
   return migrate(read_entire_file(file), file);
 }

@@ -25,6 +25,9 @@ bool is_stored_json(std::string_view text);
 /// matched before. Throws UsageError if the format is later, or an older file is damaged.
 std::string migrate(std::string text, const std::filesystem::path& path);
 
+/// migrate(), but the text of a damaged or later file is returned as it is.
+std::string migrate_if_possible(const std::string& text, const std::filesystem::path& path);
+
 /// Reads and migrates a JSON file. Throws UsageError if it is unreadable.
 std::string read_stored_json(const std::filesystem::path& file);
 

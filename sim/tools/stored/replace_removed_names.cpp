@@ -10,6 +10,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/stored/steps.h"
+#include "sim/tools/values/selection.h"
 
 // Files name a setting in many ways: by nested keys, by a pointer or a dotted path as a key, or by
 // a mix of these, below a design or a sweep. So a setting matches the end of the path of all keys.
@@ -103,6 +104,46 @@ std::string assignment_with_current_names(const std::string& assignment) {
   return path + "=" + (value == before ? text : json_text(value));
 }
 
+/// A design without a name of its own is called by its swept values, as in "later, nodes 3".
+std::string design_name_with_current_values(const std::string& name) {
+  std::string result;
+  for (std::size_t at = 0; at < name.size();) {
+    const std::size_t end = std::max(at + 1, std::min(name.find_first_of(" ,", at), name.size()));
+    const std::string_view word = std::string_view{name}.substr(at, end - at);
+    const auto* removed = std::ranges::find(kRemovedValues, word, &RemovedValue::before);
+    result += removed == kRemovedValues.end() ? word : removed->now;
+    at = end;
+  }
+  return result;
+}
+
+/// Renames the designs that `--design` or the config's `select` has selected by a removed value.
+void replace_values_in_selection(Json& summary) {
+  const Json designs = summary.value("/config/designs"_json_pointer, Json{});
+  const auto rename = [&](Json& names) {
+    for (Json& name : names) {
+      const auto is_its_name = [&](const Json& run) {
+        return run.at("values").value(std::string{kPointName}, Json{}) == name;
+      };
+      if (name.is_string() && !designs.contains(name.get<std::string>()) &&
+          std::none_of(summary.at("points").begin(), summary.at("points").end(), is_its_name))
+        name = design_name_with_current_values(name.get<std::string>());
+    }
+  };
+  if (const auto own = "/config/select/designs"_json_pointer; summary.contains(own))
+    rename(summary[own]);
+  const std::string option = "/select/designs=";
+  for (Json& entry : summary.at("set")) {
+    const auto assignment = entry.get<std::string>();
+    if (!assignment.starts_with(option)) continue;
+    const Json before = Json::parse(assignment.substr(option.size()), nullptr, false);
+    if (!before.is_array()) continue;
+    Json names = before;
+    rename(names);
+    if (names != before) entry = option + json_text(names);
+  }
+}
+
 void replace_names_in_table(Json& rows) {
   for (std::size_t column = 0; !rows.empty() && column < rows[0].size(); ++column) {
     const std::string name = key_with_current_names(rows[0][column].get<std::string>());
@@ -118,12 +159,14 @@ void replace_names_in_table(Json& rows) {
 void replace_removed_names(const StoredFile& file) {
   Json& json = file.json;
   if (file.kind == StoredFile::Kind::table) return replace_names_in_table(json);
+  const Json stored_points = json.value("points", Json{});
   for (const auto& member : json.items()) {
     if (!is_listed(member.key(), "metrics demand")) replace_names_below(member.value(), "");
   }
   if (file.kind != StoredFile::Kind::summary) return;
   for (Json& assignment : json.at("set"))
     assignment = assignment_with_current_names(assignment.get<std::string>());
+  if (json.at("points") != stored_points) replace_values_in_selection(json);
   replace_metrics_below(json.at("objective"));
   if (!json.contains("config")) return;
   for (const auto& member : json["config"].items()) {
