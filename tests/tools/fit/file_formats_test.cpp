@@ -216,8 +216,7 @@ TEST_F(FileFormats, TextIsRefusedByEveryReaderUnlessLinesAreDeclaredAsKeys) {
         "集群很慢。\n请看一下。\n谢谢。\n",
         "SSTable count: 3\nSpace used (live): 5120\nLocal read count: 70\n",
         "hot key a found with counter 5\nhot key b found with counter 6\nhot key c seen 9\n",
-        "h1 (3c) -> 31 keys | 5 slots\nh2 (97) -> 35 keys | 6 slots\nh3 (8b) -> 32 keys | 7 "
-        "slots\n",
+        "a (3c) -> 31 keys | 5 slots\nb (97) -> 35 keys | 6 slots\nc (8b) -> 2 keys | 7 slots\n",
         "alice,900\nbob\ncarol\n", "alice\t900\nbob\ndave\t3\n"}) {
     save(text);
     for (const Spoken& answer : {say({"fit", "f"}), say({"partition", "--key-file", "f"})}) {
