@@ -325,7 +325,7 @@ std::string TraceReplay::name_of(const Key& key) const {
   const auto word = summary_.words.find(key.hash);
   if (word != summary_.words.end())
     return key_label(key_names_, word->second.rank, word->second.text);
-  // 24 bits tell untracked keys apart, and do not identify them.
+  // The summary has no rank for this key, so its placeholder takes 24 bits of its hash.
   constexpr std::uint64_t kPrime = 16'777'213;
   return key_label(key_names_, summary_.words.size() + key.hash % kPrime,
                    fmt::format("key of hash {:016x}", key.hash));

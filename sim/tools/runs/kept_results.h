@@ -20,7 +20,7 @@ std::string result_config_hash(const std::filesystem::path& file);
 /// Whether a stored file's text states a format that this version can't read.
 bool has_later_format(std::string_view text);
 
-/// Equal for two files only if one makes the other redundant. It ignores wall times.
+/// A hash that is equal for two files only if they hold the same result, apart from wall times.
 std::string result_identity(std::string_view text);
 
 /// The result files that the text of a summary.json lists.

@@ -236,7 +236,7 @@ void migrate_from_format_2(const StoredFile& file) {
       break;
     case StoredFile::Kind::report_data:
       for (Json& section : file.json.at("sections")) complete_sharding_plans(section);
-      // The file of a search has the same bytes as its export, so any single section may be one.
+      // A search's file is bit-identical to its export, so any single section may be a search.
       if (file.json["sections"].size() == 1) file.json["search"] = true;
       break;
     case StoredFile::Kind::table:
