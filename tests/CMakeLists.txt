@@ -201,9 +201,9 @@ if(TARGET shardsim_cli)
                                                   --seeds 0 7 9 14 22 23 28 93 1768 2037)
   add_test(NAME random.SizesObeyTheLaws COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/size_laws.py $<TARGET_FILE:shardsim_cli>
                                                 --seeds 0 4 8 15 16 17)
-  # Each law has a seed that obeys it. The others show where plain runs and challenges still disagree.
+  # Each law has a seed.
   add_test(NAME random.CommandsAgreeWithLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/agreement.py $<TARGET_FILE:shardsim_cli>
-                                                         --seeds 0 2 3 4 5 7 22 49 --violated 1 8 18 23 27)
+                                                         --seeds 0 1 2 3 4 5 7 8 18 22 23 27 49 50)
   set_tests_properties(random.AnswersObeyTheLaws random.SizesObeyTheLaws random.CommandsAgreeWithLongRuns
                        PROPERTIES LABELS "property;medium" TIMEOUT 600)
   foreach(system kv_store time_series feed video analytics orders)

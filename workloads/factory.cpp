@@ -170,13 +170,14 @@ void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operatio
 }
 
 void BuiltInWorkloadFactory::describe_peak(Fields& settings) {
-  settings.field("at_peak", is_at_peak_,
-                 "Holds a daily cycle or steps at their highest rate; the stored data stays the "
-                 "same. Unless it is set, challenges and cluster sizes turn it on.");
+  settings.field(
+      "at_peak", is_at_peak_,
+      "Holds a daily cycle, bursts or steps at their highest rate; the stored data stays the "
+      "same. Unless it is set, challenges and searches turn it on.");
   const ArrivalsConfig& arrivals = config_.arrivals;
   if (!settings.challenge_start() && arrivals.process != ArrivalProcess::diurnal &&
-      !arrivals.steps.has_schedule())
-    settings.without_effect("at_peak", "the rate has no cycle and no steps (./arrivals)");
+      arrivals.process != ArrivalProcess::on_off && !arrivals.steps.has_schedule())
+    settings.without_effect("at_peak", "the rate has no cycle, bursts or steps (./arrivals)");
 }
 
 ArrivalsConfig BuiltInWorkloadFactory::arrivals_with_steps_of_file() const {
@@ -200,7 +201,6 @@ void BuiltInWorkloadFactory::add_time_scales(TimeScales& scales) const {
           {fmt::format("/workload/keys/flash/{}/at", i), flash.at, flash.lasting});
   }
   scales.drifts = effective_popularity_drift(config_.keys) > 0;
-  scales.has_bursts = config_.arrivals.process == ArrivalProcess::on_off;
   try {
     scales.rate = varying_rate_of(arrivals_with_steps_of_file());
   } catch (const UsageError&) {  // build() reports it
@@ -368,7 +368,7 @@ std::unique_ptr<Workload> BuiltInWorkloadFactory::build(const WorkloadInput& inp
   while (!config.keys.flash.empty() && config.keys.flash.back().share == 0)
     config.keys.flash.pop_back();
   config.arrivals = arrivals_with_steps_of_file();
-  if (is_at_peak_) {
+  if (is_at_peak_ || (input.at_peak && varying_rate_of(config.arrivals))) {
     if (!config.history.normal) config.history.normal = std::make_shared<GeneratedConfig>(config);
     config.arrivals = held_at_peak(config.arrivals);
   }

@@ -12,7 +12,9 @@ Rate lasting_rate_of(const ArrivalsConfig& arrivals) {
   return arrivals.rate;
 }
 
-std::optional<VaryingRate> varying_rate_of(const ArrivalsConfig& arrivals) {
+namespace {
+
+std::optional<VaryingRate> rate_without_bursts(const ArrivalsConfig& arrivals) {
   if (arrivals.process == ArrivalProcess::diurnal) {
     if (arrivals.amplitude == 0) return {};
     return VaryingRate{.usual = arrivals.rate,
@@ -33,10 +35,27 @@ std::optional<VaryingRate> varying_rate_of(const ArrivalsConfig& arrivals) {
   return rate;
 }
 
+}  // namespace
+
+std::optional<VaryingRate> varying_rate_of(const ArrivalsConfig& arrivals) {
+  std::optional<VaryingRate> slower = rate_without_bursts(arrivals);
+  if (arrivals.process != ArrivalProcess::on_off) return slower;
+  const Duration on = arrivals.on.mean();
+  const Duration off = arrivals.off.mean();
+  const double factor =
+      (seconds(on) + seconds(off)) / (seconds(on) + arrivals.off_ratio * seconds(off));
+  if (!(factor > 1)) return slower;
+  const Rate constant = lasting_rate_of(arrivals);
+  VaryingRate rate = slower.value_or(VaryingRate{constant, constant, on, on + off});
+  rate.peak.per_second *= factor;
+  rate.peak_lasts = std::min(rate.peak_lasts, on);
+  return rate;
+}
+
 ArrivalsConfig held_at_peak(ArrivalsConfig arrivals) {
   const std::optional<VaryingRate> varying = varying_rate_of(arrivals);
   if (!varying) return arrivals;
-  if (arrivals.process == ArrivalProcess::diurnal) arrivals.process = ArrivalProcess::poisson;
+  if (arrivals.process != ArrivalProcess::constant) arrivals.process = ArrivalProcess::poisson;
   arrivals.rate = varying->peak;
   arrivals.steps = {};
   return arrivals;

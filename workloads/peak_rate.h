@@ -13,7 +13,7 @@ namespace shardsim::workloads {
 /// nor how rare its peaks are.
 Rate lasting_rate_of(const ArrivalsConfig& arrivals);
 
-/// Nullopt if the rate is constant, apart from bursts.
+/// Nullopt if the rate is constant.
 std::optional<VaryingRate> varying_rate_of(const ArrivalsConfig& arrivals);
 
 /// The same arrivals, always at their highest rate.

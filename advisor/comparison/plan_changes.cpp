@@ -16,9 +16,10 @@
 #include "advisor/plan/plan_json.h"
 #include "advisor/plan/plan_tables.h"
 #include "sim/engine/error.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/searched_design.h"
 #include "sim/tools/settings/top_settings.h"
 #include "sim/tools/sweep/sweep_document.h"
+#include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/metric_values.h"
 
 namespace shardsim {
@@ -63,10 +64,9 @@ double unchanged_max_throughput(const RankedSweep& ranked, std::size_t design,
   if (!is_new) return known->second;
   JsonValue config = point.config;
   set_value(config, kSqlSetting, JsonValue::of_string("unchanged"));
-  const ConfigFile& file = ranked.config;
   try {
-    const LoadProbe probe{config, file.file, file.folder, *file.registries};
-    known->second = probe.bound(probe.rough_demand());
+    const SearchedDesign unchanged{ranked.config, config};
+    known->second = kJustBelowBound * unchanged.bound(unchanged.rough_demand());
   } catch (const UsageError&) {
     return NAN;  // the estimate is optional, and the ranking has its own errors
   }

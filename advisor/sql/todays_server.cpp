@@ -13,7 +13,7 @@
 #include "sim/config/parse_double.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/searched_design.h"
 
 namespace shardsim::sql {
 
@@ -59,9 +59,8 @@ double calibrate_cost_factor(const ConfigFile& config, std::uint32_t cores, doub
   JsonValue server = unsharded_config(config.points.front().config, {.cores = cores});
   const auto utilization_with = [&](double factor) {
     set_value(server, "/table/costs/factor", json_number(factor));
-    const LoadProbe probe{server, config.file, config.folder, *config.registries};
-    return probe.rate() *
-           probe.demand(probe.nodes(), 0, nullptr).resources[ResourceKind::cpu].max_s;
+    const SearchedDesign design{config, server};
+    return design.rate() * design.demand(0, 0, nullptr).resources[ResourceKind::cpu].max_s;
   };
   // Utilization is linear in the factor, but receiving a call takes a fixed time.
   const double plain = utilization_with(1);

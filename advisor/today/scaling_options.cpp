@@ -18,7 +18,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/search/find_limit.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/max_rate.h"
 #include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {
@@ -101,9 +101,7 @@ class ScalingMeter {
                ? metrics_[at].get<double>()
                : NAN;
   }
-  LoadProbe probe_of(const JsonValue& config) const {
-    return {config, file_.file, file_.folder, *file_.registries};
-  }
+  SearchedDesign design_of(const JsonValue& config) const { return {file_, config}; }
   ScalingOption option_of(std::string name, const MeasuredThroughput& measured,
                           std::string_view cpu, std::string_view routers = "routers") const {
     const bool locks_tables =
@@ -116,7 +114,7 @@ class ScalingMeter {
 
   ScalingOption measure_server(std::string name, const UnshardedServer& server) {
     const MeasuredThroughput measured =
-        measure_max_throughput(probe_of(unsharded_config(point_.config, server)), 0);
+        measure_max_throughput(design_of(unsharded_config(point_.config, server)), 0);
     if (options_.today.name.empty()) name_costliest_call(measured.demand);
     ScalingOption option = option_of(std::move(name), measured, "CPU");
     option.total_cores = static_cast<double>(server.cores) * (server.standbys + 1);
@@ -169,7 +167,7 @@ class ScalingMeter {
     if (!router_is_server()) {
       const std::shared_ptr<const MeasuredThroughput>& known = runs_.runs[0]->throughput;
       ScalingOption option =
-          option_of("", known ? *known : measure_max_throughput(probe_of(config), 0), kShardCpu);
+          option_of("", known ? *known : measure_max_throughput(design_of(config), 0), kShardCpu);
       if (known) option.max_throughput = runs_.mean(kMaxThroughput);
       const double needed =
           std::ceil(1e-6 * metric("/routers/cpu_per_request_us") * option.max_throughput);
@@ -188,13 +186,13 @@ class ScalingMeter {
     set_value(config, "/cluster/routers/cores", json_number(cores));
     add_sharded_option(
         option_of(", " + format_counted_noun(count, "coordinator"),
-                  measure_max_throughput(probe_of(config), 0), kShardCpu, "coordinator"),
+                  measure_max_throughput(design_of(config), 0), kShardCpu, "coordinator"),
         1.0 * count * cores, options_.standbys);
     // The cluster keeps its coordinator, for DDL.
     JsonValue without_routers = config;
     set_value(without_routers, "/cluster/routers/enabled", JsonValue::of_bool(false));
-    ScalingOption via_workers =
-        option_of(", via workers", measure_max_throughput(probe_of(without_routers), 0), kShardCpu);
+    ScalingOption via_workers = option_of(
+        ", via workers", measure_max_throughput(design_of(without_routers), 0), kShardCpu);
     via_workers.why_ignored =
         "workers lack the local tables and refuse integer sequences, which the work list does not "
         "cover";
@@ -202,11 +200,11 @@ class ScalingMeter {
     return config;
   }
 
-  LoadProbe probe_with_shards(JsonValue config, double shards) const {
+  SearchedDesign design_with_shards(JsonValue config, double shards) const {
     set_value(config, "/cluster/nodes", json_number(shards * nodes_per_shard_));
     if (number_setting(config, kSlotsSetting).value_or(HUGE_VAL) < shards)
       set_value(config, kSlotsSetting, json_number(shards));
-    return probe_of(config);
+    return design_of(config);
   }
 
   /// The estimated size, or else one a quarter larger, if a run confirms it; otherwise 0.
@@ -216,9 +214,9 @@ class ScalingMeter {
     if (estimate == 0 || estimate == shards_) return estimate;
     for (const std::uint32_t shards : {estimate, estimate + (estimate + 3) / 4}) {
       if (shards == shards_ && options_.sharded.front().max_throughput > needed) return shards;
-      const LoadProbe probe = probe_with_shards(config, shards);
-      LoadTest test{.probe = &probe};
-      if (test.run(needed, probe.nodes(), probe.rough_demand(), {}).passes()) return shards;
+      const SearchedDesign design = design_with_shards(config, shards);
+      if (DesignTrials{design, terms_of_load_alone()}.run({.rate = needed}, {}).passes())
+        return shards;
     }
     return options_.sharded.front().max_throughput > needed ? shards_ : 0;
   }
@@ -232,8 +230,8 @@ class ScalingMeter {
     TrialStore trials{[&](const TrialRequest& request) {
       double rate = measured;
       if (request.value != shards_) {
-        const LoadProbe probe = probe_with_shards(config, request.value);
-        rate = probe.bound(probe.rough_demand());
+        const SearchedDesign design = design_with_shards(config, request.value);
+        rate = kJustBelowBound * design.bound(design.rough_demand());
       }
       LoadOutcome trial{.load = request.value, .failure = rate > needed ? "" : "it is too slow"};
       trial.needs.demand[ResourceKind::cpu] = needed / rate;

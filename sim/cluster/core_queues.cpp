@@ -63,7 +63,7 @@ bool Node::CoreQueues::admit(Job& job) {
 
 void Node::CoreQueues::start_job_on_its_core(Job& job) {
   node_.start_job(job);
-  busy_times_[job.core_] += job.service_;
+  busy_times_[job.core_] += job.service_ - node_.pauses_in_last_job_;
 }
 
 void Node::CoreQueues::start_next_job_on_core(std::uint16_t core) {

@@ -28,6 +28,8 @@ struct NodeCounters {
   std::int64_t wasted_ns{};     ///< busy time of jobs that ended after the client's timeout
   std::int64_t receiving_ns{};  ///< busy time of the inbound network interface
   std::int64_t written{};       ///< bytes of the replica writes of requests
+  /// The part of `busy_ns` outside random pauses; 0 on a node without any.
+  std::int64_t unpaused_ns{};
 };
 
 /// Write-ahead log, cache and disk counters, summed over all nodes.

@@ -21,9 +21,9 @@ struct TimedChange {
   Duration ramp{};
 };
 
-/// An arrival rate that follows a cycle or steps.
+/// An arrival rate that follows a cycle, bursts or steps.
 struct VaryingRate {
-  Rate usual{};  ///< the mean of a cycle, or the first step above 0
+  Rate usual{};  ///< the mean of a cycle or of bursts, or the first step above 0
   Rate peak{};
   Duration peak_lasts{};  ///< the longest time at the peak; for a cycle, that above the mean
   Duration period{};      ///< 0 for steps
@@ -36,7 +36,6 @@ struct VaryingRate {
 struct TimeScales : SampleRules {
   std::vector<TimedChange> changes{};
   std::optional<VaryingRate> rate{};
-  bool has_bursts{};  ///< requests arrive in bursts and pauses
   bool drifts{};      ///< the popular keys change all the time
   bool has_stalls{};  ///< nodes pause, compact or take snapshots now and then
   /// How long the work of a request may wait before it begins; by default `effects_last`.
@@ -49,7 +48,7 @@ struct TimeScales : SampleRules {
       last = std::max(last, change.at + std::min(change.ramp, Duration::max() - change.at));
     return last;
   }
-  bool has_changing_rate() const { return has_bursts || (rate && !rate->is_held_at_peak); }
+  bool has_changing_rate() const { return rate && !rate->is_held_at_peak; }
 };
 
 /// An optional part of a SystemModel or a WorkloadFactory; see system_parts.h.

@@ -83,6 +83,8 @@ void Node::apply_slowness_and_random_pauses(Job& job) {
     const Time end = random_pauses_->completion_time(now, service);
     if (end > now + service && waits_ != nullptr)
       waits_->record_random_pause(id_, now + service, end);
+    counters_.unpaused_ns += service.count();
+    pauses_in_last_job_ = end - now - service;
     service = end - now;
   }
   if (RunHistory* history = simulation_->history())
@@ -96,10 +98,10 @@ void Node::count_streaming_job(const Job& job) {
   const Time now = simulation_->now();
   std::erase_if(streaming_until_, [now](Time end) { return end <= now; });
   streaming_until_.push_back(now + job.service_);
-  streaming_.cpu += job.service_;
+  streaming_.cpu += job.service_ - pauses_in_last_job_;
   if (job.core_ == Job::kAnyCore) return;
   streaming_.cores.resize(core_busy_times().size());
-  streaming_.cores[job.core_] += job.service_;
+  streaming_.cores[job.core_] += job.service_ - pauses_in_last_job_;
 }
 
 Duration Node::executed_streaming_time() const {

@@ -79,7 +79,8 @@ class alignas(64) Node {
   void set_queue_discipline(const QueueConfig& config);
   /// Gives every `cores_per_shard` cores their own queue and keys; the queue must be empty.
   void enable_shard_per_core(std::uint32_t cores_per_shard);
-  /// Service time on each core since the start of the run; empty without shard per core.
+  /// Service time on each core since the start, without random pauses; empty without shard per
+  /// core.
   std::span<Duration> core_busy_times() const;
   /// The core that serves a partition key; Job::kAnyCore without shard per core.
   std::uint16_t core_of(std::uint64_t partition_key_hash) const;
@@ -481,6 +482,7 @@ class alignas(64) Node {
   SpanLog* spans_{};  ///< request trace log; null if tracing is off
   std::unique_ptr<NodeStorage> storage_;
   std::unique_ptr<RandomPauses> random_pauses_;
+  Duration pauses_in_last_job_{};  ///< the random pauses within the service of the job started last
   StreamingWork streaming_;
   std::vector<Time> streaming_until_;  ///< completion times of streaming jobs; some may be past
 };

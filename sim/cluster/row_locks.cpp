@@ -220,10 +220,13 @@ bool RowLocks::has_writer_on(NodeId node) const {
   return false;
 }
 
-LockHoldTimes RowLocks::hold_times() const {
-  LockHoldTimes all = released_;
-  for (const RowLock* holder : current_lock_holders()) add_hold_until_now(*holder, all);
-  return all;
+const LockHoldTimes& RowLocks::hold_times() const {
+  with_open_holds_ = released_;
+  for (const RowLock* holder : buckets_) {
+    for (; holder != nullptr; holder = holder->next_in_bucket_)
+      add_hold_until_now(*holder, with_open_holds_);
+  }
+  return with_open_holds_;
 }
 
 std::vector<RowLock*> RowLocks::current_lock_holders() const {

@@ -133,8 +133,9 @@ class RowLocks {
   /// Whether a write on this node holds or awaits a lock.
   bool has_writer_on(NodeId node) const;
   const LockCounters& counters() const { return counters_; }
-  /// Hold times since the start of the run, including the locks that are still held.
-  LockHoldTimes hold_times() const;
+  /// Hold times since the start of the run, including the locks that are still held. The next
+  /// call overwrites them.
+  const LockHoldTimes& hold_times() const;
   /// The total hold time of the most contended lock since the end of the warm-up.
   Duration hottest_lock_hold_time() const {
     return hold_times().hottest_row_hold_time_after_warmup();
@@ -159,6 +160,7 @@ class RowLocks {
   std::size_t held_{};
   LockCounters counters_{};
   LockHoldTimes released_{};
+  mutable LockHoldTimes with_open_holds_{};  ///< a member, so that hold_times() allocates nothing
   Time warmup_end_{kStart};
 };
 

@@ -88,6 +88,7 @@ struct WorkloadInput {
   Duration challenge_start{};
   std::optional<Duration> window_start{};
   KeyNames* key_names{};  ///< for key_label(); may be null
+  bool at_peak{};         ///< a varying rate is held at its highest
 };
 
 /// The source of a run's requests. Every random draw depends only on the seed and the request, so

@@ -7,6 +7,9 @@
 #include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "sim/metrics/window_metrics.h"
 
 namespace shardsim {
 
@@ -36,19 +39,30 @@ FullestSpace fullest_space_of(const ChallengeMetrics& run) {
   return fullest;
 }
 
-void describe_challenge_verdict(const ChallengeVerdict& verdict, MetricSink& sink) {
+void describe_challenge_verdict(const ChallengeMetrics& run, const Judgment& verdict,
+                                MetricSink& sink) {
+  const double peak = std::fmax(run.peak_utilization, fullest_space_of(run).utilization);
+  const FailedCheck worst = verdict.holds()
+                                ? FailedCheck{.brief = fmt::format("{:.0f}%", 100 * peak)}
+                                : verdict.failed[0];
+  std::vector<std::string_view> failures;
+  for (const FailedCheck& failed : verdict.failed) {
+    if (failures.empty() || failures.back() != design_check_name(failed.check))
+      failures.push_back(design_check_name(failed.check));
+  }
   sink.integer("holds", verdict.holds() ? 1 : 0,
                "1 if the design holds: few errors in the window, no data lost, no growing "
                "queue or backlog, no stalled migration, at most twice the ideal share of "
                "the data moved, all bounds met, no limit broken and no call refused. Otherwise 0.");
   sink.called("the share of runs in which the design holds", "holds");
   sink.more_is_better();
-  sink.text(
-      "failure", design_check_name(verdict.failure),
-      "The first of data_loss, errors, overload, backlog, stalled_migration, data_moved, "
-      "bound, no_requests, limit, refused and, in a short run, undecided that applies, or none.");
-  sink.text("cell", verdict.cell, "That failure in brief, or else the peak utilization.");
-  sink.text("reason", verdict.reason, "All failures in words; empty if the design holds.");
+  sink.text("failure", design_check_name(worst.check),
+            "The first of data_loss, errors, overload, backlog, stalled_migration, data_moved, "
+            "bound, no_requests, limit, refused and undecided that applies, or none.");
+  sink.text("failures", fmt::format("{}", fmt::join(failures, " ")),
+            "All that apply, separated by spaces.");
+  sink.text("cell", worst.brief, "The first failure in brief, or else the peak utilization.");
+  sink.text("reason", verdict.reason(), "All failures in words; empty if the design holds.");
 }
 
 void describe_challenge_requests(const ChallengeMetrics& run, MetricSink& sink) {
@@ -100,19 +114,9 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
             "The backlog that grows; empty if there is none.");
   sink.text("data_loss", data_loss_text(run.seen),
             "The data lost since the challenge began; empty if none was.");
-  sink.text("stalled_migration", stalled_migration_text(run.seen),
+  sink.text("stalled_migration", run.seen.stalled,
             "The cause of a migration that does not progress; empty if there is none.");
-  sink.number("moved_over_all", run.seen.moved,
-              "Share of the stored data that joins and leaves plan to move; null without any.");
-  sink.called("the share of the data planned to move", "planned to move");
-  sink.number("ideal_over_all", run.seen.ideal_moved,
-              "Share of the cluster that joins or leaves; null if no node does.");
-  sink.called("the ideal share of the data to move", "ideal to move");
-  sink.number("judged_moved_over_all", run.seen.moved_without_large_keys,
-              "The share that may be at most twice the ideal. It is moved_over_all or, if that is "
-              "too much, what remains without indivisible large keys.");
-  sink.called("the share of the data planned to move, without large keys",
-              "moves without large keys");
+  describe_planned_moves(run.seen, sink);
   sink.text("new_nodes_get", kJoinReliefNames[static_cast<std::size_t>(run.relief)],
             "What joining nodes get: existing_data, later_data or nothing; empty without a join.");
   sink.number("fullest_node_bytes", run.fullest_node_bytes,
@@ -193,24 +197,15 @@ bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double fro
 
 }  // namespace
 
-ChallengeVerdict judge_challenge(const ChallengeMetrics& run) {
-  const std::vector<FailedCheck> failed = failed_checks(run.seen);
-  if (failed.empty())
-    return {.cell = fmt::format("{:.0f}%", 100 * std::fmax(run.peak_utilization,
-                                                           fullest_space_of(run).utilization))};
-  std::vector<std::string> reasons;
-  for (const FailedCheck& one : failed) reasons.push_back(one.reason);
-  return {failed[0].check, failed[0].brief, fmt::format("{}", fmt::join(reasons, ", and "))};
-}
-
 void describe_challenge(const ChallengeMetrics& run, MetricSink& sink) {
   sink.object_if(true, "challenge", "Whether the design holds; present only with /challenge.", [&] {
     sink.text("name", run.name, "The challenge's name.");
-    describe_challenge_verdict(judge_challenge(run), sink);
+    const Judgment verdict = judge(run.seen, run.goal);
+    describe_challenge_verdict(run, verdict, sink);
     describe_challenge_requests(run, sink);
     describe_challenge_cluster(run, sink);
     describe_short_run(run.short_run, sink);
-    sink.list("bounds", run.seen.bounds,
+    sink.list("bounds", verdict.bounds,
               "The bounds of /challenge/slo, except those on operations without requests.",
               [&](const MeasuredBound& bound) {
                 sink.text("metric", bound.metric, "The metric, as a JSON pointer.");
@@ -245,10 +240,16 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
   };
   const std::optional<DesignCheck> failure = design_check_named(text("failure"));
   if (!failure) return {};
+  std::vector<DesignCheck> failures;
+  std::istringstream names{text(stored->contains("failures") ? "failures" : "failure")};
+  for (std::string name; names >> name;) {
+    if (const auto check = design_check_named(name); check && check != DesignCheck::none)
+      failures.push_back(*check);
+  }
   const char* const moved =
       stored->contains("judged_moved_over_all") ? "judged_moved_over_all" : "moved_over_all";
   return ChallengeOutcome{.name = text("name"),
-                          .verdict = {*failure, text("cell"), text("reason")},
+                          .verdict = {*failure, text("cell"), text("reason"), failures},
                           .errors = number("error_fraction"),
                           .errors_before = number("error_before_fraction"),
                           .peak_utilization = number("peak_utilization"),

@@ -49,7 +49,8 @@ struct ChallengeMetrics {
   std::uint64_t errors{};
   double peak_utilization{};
   std::string peak_resource{};  ///< ResourceDescription::name
-  Observations seen{};
+  Measurement seen{};
+  Goal goal{};
   std::vector<BatchWork> batches{};
   double fullest_node_bytes{kUnknown};
   double scatter_utilization{};
@@ -64,11 +65,9 @@ struct ChallengeVerdict {
   /// All failures, as a clause: "30% of the requests fail, and the most loaded node is saturated".
   /// Empty if the design holds.
   std::string reason{};
+  std::vector<DesignCheck> failures{};  ///< all, the worst first
   bool holds() const { return failure == DesignCheck::none; }
 };
-
-/// The cell of a run, from failed_checks().
-ChallengeVerdict judge_challenge(const ChallengeMetrics& run);
 
 /// Emits the object `challenge`, with the verdict.
 void describe_challenge(const ChallengeMetrics& run, MetricSink& sink);

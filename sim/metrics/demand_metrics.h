@@ -41,7 +41,14 @@ struct OperationDemand {
   double partitions_touched{kUnknown};
 };
 
+/// The highest rate of a load that varies.
+struct PeakLoad {
+  double rate_per_s{};  ///< 0 if the demand is not that of a peak
+  double lasts_s{};
+};
+
 struct Demand {
+  PeakLoad peak_load{};
   bool is_of_ample_run{};
   DemandBound bound{};
   PerResource<DemandOnResource> resources{};

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <utility>
 
 #include "sim/config/json_value.h"
 #include "sim/config/readable.h"
@@ -43,17 +44,17 @@ FailedChecks failure_if(bool fails, const char* brief, const std::string& reason
   return fails ? FailedChecks{{.brief = brief, .reason = reason}} : FailedChecks{};
 }
 
-FailedChecks check_data_loss(const Observations& seen) {
+FailedChecks check_data_loss(const Measurement& seen, const Goal& /*goal*/) {
   return failure_if(seen.keys_lost > 0 || !seen.losses.empty(), "data lost",
                     fmt::format("data is lost ({})", data_loss_text(seen)));
 }
 
 /// The error rate without the operations that have a bound of their own.
-double error_rate_without_own_bounds(const Observations& seen) {
+double error_rate_without_own_bounds(const Measurement& seen, const Goal& goal) {
   OperationErrors rest;
   bool has_own_bounds = false;
   for (const OperationErrors& one : seen.operations) {
-    if (seen.has_own_error_bound(one.operation)) {
+    if (goal.has_own_error_bound(one.operation)) {
       has_own_bounds = true;
     } else {
       rest.requests += one.requests;
@@ -64,14 +65,14 @@ double error_rate_without_own_bounds(const Observations& seen) {
 }
 
 /// Sets the rejections of a deliberate rate limit apart from the other errors.
-FailedCheck describe_error_rate(const Observations& seen, double rate) {
+FailedCheck describe_error_rate(const Measurement& seen, const Goal& goal, double rate) {
   if (!(seen.rate_limited > 0)) {
     return {.brief = two_digit_percent(rate) + " errors",
             .reason = two_digit_percent(rate) + " of the requests fail"};
   }
   const double others = seen.error_rate - seen.rate_limited;
-  const bool has_bound = std::ranges::any_of(seen.bounds, bounds_all_errors);
-  return {.brief = others > seen.allowed_error_rate()
+  const bool has_bound = std::ranges::any_of(goal.slo, bounds_all_errors);
+  return {.brief = others > goal.allowed_error_rate()
                        ? two_digit_percent(rate) + " errors"
                        : two_digit_percent(seen.rate_limited) + " limited",
           .reason = fmt::format("key_rate_limit rejects {} of the requests ({} fail otherwise){}",
@@ -92,18 +93,18 @@ std::string operation_errors_text(const OperationErrors& one) {
 /// An operation may exceed its allowed errors by one, and by four standard deviations. At exactly
 /// the allowed rate, it then fails in at most 0.2% of the runs. Batch work must succeed once.
 /// A bound on all errors covers the deliberate rejections, whichever operations they hit.
-FailedChecks check_errors(const Observations& seen) {
-  const double allowed = seen.allowed_error_rate();
-  if (const double rate = error_rate_without_own_bounds(seen); rate > allowed)
-    return {describe_error_rate(seen, rate)};
-  const bool has_bound = std::ranges::any_of(seen.bounds, bounds_all_errors);
+FailedChecks check_errors(const Measurement& seen, const Goal& goal) {
+  const double allowed = goal.allowed_error_rate();
+  if (const double rate = error_rate_without_own_bounds(seen, goal); rate > allowed)
+    return {describe_error_rate(seen, goal, rate)};
+  const bool has_bound = std::ranges::any_of(goal.slo, bounds_all_errors);
   FailedChecks failed;
   for (const OperationErrors& one : seen.operations) {
     const double expected = allowed * one.requests;
     const double errors = one.errors - (has_bound ? one.rate_limited : 0);
     const bool never_succeeds = one.is_batch && one.errors > 0 && one.errors == one.requests;
     if (!(never_succeeds || errors > 1 + expected + 4 * std::sqrt(expected)) ||
-        seen.has_own_error_bound(one.operation))
+        goal.has_own_error_bound(one.operation))
       continue;
     failed.push_back({.brief = one.operation + " fails",
                       .reason = operation_errors_text(one),
@@ -112,20 +113,20 @@ FailedChecks check_errors(const Observations& seen) {
   return failed;
 }
 
-FailedChecks check_overload(const Observations& seen) {
+FailedChecks check_overload(const Measurement& seen, const Goal& /*goal*/) {
   return failure_if(seen.overload.has_value(), "saturated", overload_text(seen));
 }
 
-FailedChecks check_backlog(const Observations& seen) {
+FailedChecks check_backlog(const Measurement& seen, const Goal& /*goal*/) {
   return failure_if(!seen.growing_backlog.empty(), "backlog", growing_backlog_text(seen));
 }
 
-FailedChecks check_migration_progress(const Observations& seen) {
-  return failure_if(seen.stalled.has_value(), "stalled",
-                    fmt::format("a migration is stalled ({})", stalled_migration_text(seen)));
+FailedChecks check_migration_progress(const Measurement& seen, const Goal& /*goal*/) {
+  return failure_if(!seen.stalled.empty(), "stalled",
+                    fmt::format("a migration is stalled ({})", seen.stalled));
 }
 
-FailedChecks check_data_moved(const Observations& seen) {
+FailedChecks check_data_moved(const Measurement& seen, const Goal& /*goal*/) {
   if (!moves_too_much(std::fmin(seen.moved, seen.moved_without_large_keys), seen.ideal_moved))
     return {};
   return {
@@ -149,19 +150,19 @@ FailedCheck describe_missed_bound(const MeasuredBound& bound) {
                                 bounded_value_text(bound.limit, bound.dimension))};
 }
 
-FailedChecks check_bounds(const Observations& seen) {
+FailedChecks check_bounds(const Measurement& /*seen*/, const Goal& goal) {
   FailedChecks failed;
-  for (const MeasuredBound& bound : seen.bounds) {
-    if (!bound.is_met()) failed.push_back(describe_missed_bound(bound));
+  for (const MeasuredBound& bound : goal.slo) {
+    if (!bound.is_met() && !std::isnan(bound.value)) failed.push_back(describe_missed_bound(bound));
   }
   return failed;
 }
 
-FailedChecks check_has_requests(const Observations& seen) {
+FailedChecks check_has_requests(const Measurement& seen, const Goal& /*goal*/) {
   return failure_if(!seen.has_requests, "no requests", "no request starts in the window");
 }
 
-FailedChecks check_limits(const Observations& seen) {
+FailedChecks check_limits(const Measurement& seen, const Goal& /*goal*/) {
   FailedChecks failed;
   for (const LimitUse& use : seen.limits) {
     if (!use.disqualifies()) continue;
@@ -180,19 +181,40 @@ FailedChecks check_limits(const Observations& seen) {
   return failed;
 }
 
-FailedChecks check_refused_calls(const Observations& seen) {
+FailedChecks check_refused_calls(const Measurement& seen, const Goal& /*goal*/) {
   return failure_if(seen.refused > 0, "refused",
                     readable_percent(seen.refused) + " of the calls are refused");
 }
 
-FailedChecks check_is_decided(const Observations& seen) {
+FailedChecks check_is_decided(const Measurement& seen, const Goal& goal) {
+  const auto is_unmeasured = [](const MeasuredBound& bound) { return std::isnan(bound.value); };
+  if (const auto bound = std::ranges::find_if(goal.slo, is_unmeasured);
+      bound != goal.slo.end() && !seen.is_undecided)
+    return {describe_missed_bound(*bound)};
   return failure_if(seen.is_undecided, "undecided", "a short run cannot decide this cell");
+}
+
+std::vector<MeasuredBound> with_values(std::vector<MeasuredBound> bounds, const Numbers& metrics) {
+  const auto value_of = [&](const std::string& metric) {
+    const auto found = metrics.find(metric);
+    return found != metrics.end() ? found->second : kUnknown;
+  };
+  std::erase_if(bounds, [&](const MeasuredBound& bound) {
+    const std::string_view operation = operation_of_bounded_metric(bound.metric);
+    return value_of(fmt::format("/metrics/ops/{}/offered", operation)) == 0 ||
+           (bound.is_of_optional_work && std::isnan(value_of(bound.metric)));
+  });
+  for (MeasuredBound& bound : bounds) {
+    bound.value = value_of(bound.metric);
+    bound.is_estimate = value_of(estimate_marker_of(bound.metric)) > 0;
+  }
+  return bounds;
 }
 
 struct ListedCheck {
   DesignCheck check;
   std::string_view name;
-  FailedChecks (*run)(const Observations&);
+  FailedChecks (*run)(const Measurement&, const Goal&);
 };
 
 constexpr auto kDesignChecks = std::to_array<ListedCheck>({
@@ -226,26 +248,26 @@ std::vector<OperationErrors> operation_errors_in(const Numbers& metrics) {
   return all;
 }
 
-void Observations::read_limits(const std::function<double(const std::string&)>& value_of) {
+void Measurement::read_limits(const std::function<double(const std::string&)>& value_of) {
   limits = measured_limit_usage(value_of);
   refused = std::fmax(value_of(kRefusedCalls), 0);
 }
 
-double Observations::allowed_error_rate() const {
+double Goal::allowed_error_rate() const {
   double allowed = kUnknown;
-  for (const MeasuredBound& bound : bounds) {
+  for (const MeasuredBound& bound : slo) {
     if (bounds_all_errors(bound)) allowed = std::fmin(allowed, bound.limit);
   }
-  return std::isnan(allowed) ? max_error_rate : allowed;
+  return std::isnan(allowed) ? kUsualFailures : allowed;
 }
 
-bool Observations::has_own_error_bound(std::string_view operation) const {
+bool Goal::has_own_error_bound(std::string_view operation) const {
   const std::string metric =
       fmt::format("/metrics/ops/{}/latency_us/never_fraction", escape_pointer_segment(operation));
-  return std::ranges::count(bounds, metric, &MeasuredBound::metric) > 0;
+  return std::ranges::count(slo, metric, &MeasuredBound::metric) > 0;
 }
 
-std::string data_loss_text(const Observations& seen) {
+std::string data_loss_text(const Measurement& seen) {
   std::vector<std::string> parts;
   if (seen.keys_lost > 0) parts.push_back(readable_percent(seen.keys_lost) + " of the keys");
   for (const auto& [label, count] : seen.losses)
@@ -253,7 +275,7 @@ std::string data_loss_text(const Observations& seen) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-std::string overload_text(const Observations& seen) {
+std::string overload_text(const Measurement& seen) {
   if (!seen.overload) return {};
   switch (seen.overload->sign) {
     case Saturation::Sign::piling_batches:
@@ -269,15 +291,8 @@ std::string overload_text(const Observations& seen) {
   return description_of(seen.overload->resource).phrase() + " is saturated";
 }
 
-std::string growing_backlog_text(const Observations& seen) {
+std::string growing_backlog_text(const Measurement& seen) {
   return seen.growing_backlog.empty() ? "" : "the " + seen.growing_backlog + " grows";
-}
-
-std::string stalled_migration_text(const Observations& seen) {
-  if (!seen.stalled) return {};
-  const auto& [cause, down_node] = *seen.stalled;
-  return down_node ? fmt::format("{}, but node {} is down", cause, down_node->value)
-                   : cause + ", but an earlier migration has not ended";
 }
 
 std::string_view design_check_name(DesignCheck check) {
@@ -293,18 +308,33 @@ std::optional<DesignCheck> design_check_named(std::string_view name) {
   return {};
 }
 
-std::vector<FailedCheck> failed_checks(const Observations& seen) {
-  FailedChecks all;
-  for (const ListedCheck& listed : kDesignChecks) {
-    for (FailedCheck& failed : listed.run(seen))
-      all.emplace_back(std::move(failed)).check = listed.check;
-  }
-  return all;
-}
-
-const FailedCheck* find_failed_check(const std::vector<FailedCheck>& failed, DesignCheck check) {
+const FailedCheck* Judgment::failure_of(DesignCheck check) const {
   const auto found = std::ranges::find(failed, check, &FailedCheck::check);
   return found == failed.end() ? nullptr : &*found;
+}
+
+std::string Judgment::reason() const {
+  std::vector<std::string> reasons;
+  for (const FailedCheck& one : failed) reasons.push_back(one.reason);
+  return fmt::format("{}", fmt::join(reasons, ", and "));
+}
+
+Judgment judge(const Measurement& seen, const Goal& goal) {
+  Goal measured{with_values(goal.slo, seen.metrics)};
+  FailedChecks all;
+  for (const ListedCheck& listed : kDesignChecks) {
+    if (listed.check == DesignCheck::undecided && !all.empty()) continue;
+    for (FailedCheck& failed : listed.run(seen, measured))
+      all.emplace_back(std::move(failed)).check = listed.check;
+  }
+  return {std::move(all), std::move(measured.slo)};
+}
+
+std::string_view operation_of_bounded_metric(std::string_view metric) {
+  constexpr std::string_view kOperationsPrefix = "/metrics/ops/";
+  if (!metric.starts_with(kOperationsPrefix)) return {};
+  metric.remove_prefix(kOperationsPrefix.size());
+  return metric.substr(0, metric.find('/'));
 }
 
 std::string estimate_marker_of(std::string_view metric) {

@@ -1,8 +1,7 @@
 #pragma once
 
-// The one list of checks that decides whether a design passes. A scorecard's cell, a search's trial
-// and a ranking each measure in their own way, and leave unset what they cannot observe. Nothing
-// here uses files, threads or exceptions.
+// The judge: the one list of checks that decides whether a design holds, in runs, cells, sweeps and
+// searches. Nothing here uses files, threads or exceptions.
 
 #include <cstddef>
 #include <cstdint>
@@ -31,7 +30,7 @@ constexpr bool moves_too_much(double moved_share, double ideal_share) {
   return moved_share > kMaxMovedFactor * ideal_share;
 }
 
-/// A bound of an SLO and the value that it applies to, in the unit of its metric.
+/// A bound of an SLO, in the unit of its metric. judge() gives it its value.
 struct MeasuredBound {
   std::string label{};   ///< the metric's name in messages
   std::string metric{};  ///< its JSON pointer
@@ -74,30 +73,23 @@ struct Saturation {
   double limit_bytes{};  ///< of the simulator's memory, for `request_memory`
 };
 
-/// A migration that does not progress.
-struct StalledMigration {
-  std::string cause{};                ///< RebalanceOperation::cause
-  std::optional<NodeId> down_node{};  ///< if there is none, it waits for an earlier migration
-};
-
 /// What has been measured of a design. The defaults pass all checks.
-struct Observations {
+struct Measurement {
   double keys_lost{};  ///< a share
   std::vector<LostData> losses{};
   double error_rate{};
   /// The part of `error_rate` that `key_rate_limit` has rejected; unknown without that limit.
   double rate_limited{kUnknown};
   std::vector<OperationErrors> operations{};
-  /// A bound on errors replaces it.
-  double max_error_rate{kUsualFailures};
   std::optional<Saturation> overload{};
   std::string growing_backlog{};  ///< Backlog::label; empty if none grows
-  std::optional<StalledMigration> stalled{};
+  std::string stalled{};          ///< why a migration does not progress; empty if all do
   /// Shares of the stored data; unknown without a join or leave.
   double moved{kUnknown};
   double ideal_moved{kUnknown};
   double moved_without_large_keys{kUnknown};  ///< see RebalanceOperation
-  std::vector<MeasuredBound> bounds{};
+  /// The bounded metrics, their estimate markers, and the requests offered of each operation.
+  Numbers metrics{};
   bool has_requests{true};
   std::vector<LimitUse> limits{};
   double refused{};     ///< the share of a schema's calls that the product refuses
@@ -105,16 +97,21 @@ struct Observations {
 
   /// Sets `limits` and `refused`. `value_of` gives NaN for a missing metric.
   void read_limits(const std::function<double(const std::string&)>& value_of);
+};
+
+/// What a design must achieve, beyond the checks that always apply.
+struct Goal {
+  std::vector<MeasuredBound> slo{};
+
   /// The error rate that all requests, and those of each operation without its own bound, may have.
   double allowed_error_rate() const;
   bool has_own_error_bound(std::string_view operation) const;
 };
 
-// These observations in words, as results store them; empty if there is nothing to say.
-std::string data_loss_text(const Observations& seen);
-std::string overload_text(const Observations& seen);
-std::string growing_backlog_text(const Observations& seen);
-std::string stalled_migration_text(const Observations& seen);
+// Parts of a measurement in words, as results store them; empty if there is nothing to say.
+std::string data_loss_text(const Measurement& seen);
+std::string overload_text(const Measurement& seen);
+std::string growing_backlog_text(const Measurement& seen);
 
 /// The checks, the worst first.
 enum class DesignCheck : std::uint8_t {
@@ -143,11 +140,23 @@ struct FailedCheck {
   std::string operation{};  ///< set if only the errors of one operation fail the check
 };
 
-/// Runs all checks, and returns those that fail in the order of DesignCheck.
-std::vector<FailedCheck> failed_checks(const Observations& seen);
+struct Judgment {
+  /// In the order of DesignCheck. `undecided` is listed only if no other check fails.
+  std::vector<FailedCheck> failed{};
+  /// The bounds with their values, except those on operations, lags and moves that the run lacks.
+  std::vector<MeasuredBound> bounds{};
 
-/// The first failure of a check; null if it passes.
-const FailedCheck* find_failed_check(const std::vector<FailedCheck>& failed, DesignCheck check);
+  bool holds() const { return failed.empty(); }
+  /// The first failure of a check; null if it passes.
+  const FailedCheck* failure_of(DesignCheck check) const;
+  /// All failures as a clause: "30% of the requests fail, and the most loaded node is saturated".
+  std::string reason() const;
+};
+
+Judgment judge(const Measurement& seen, const Goal& goal);
+
+/// The escaped name of the operation that a metric is about; empty if there is none.
+std::string_view operation_of_bounded_metric(std::string_view metric);
 
 /// The metric beside `metric` that is above 0 if that is an estimate. Most have none.
 std::string estimate_marker_of(std::string_view metric);

@@ -51,6 +51,8 @@ ResourceNeeds resource_needs_in(const Numbers& metrics) {
   if (has_demand && value_of(kDemandIsCapped) > 0) needs.bound = DemandBound::lower;
   if (value_of(kDemandIsUpperBound) > 0) needs.bound = DemandBound::upper;
   needs.remaining_errors = value_of("/metrics/demand/remaining_error_fraction");
+  needs.peak_load = {value_of("/metrics/demand/peak_load/rate_per_s"),
+                     value_of("/metrics/demand/peak_load/length_s")};
   return needs;
 }
 

@@ -18,6 +18,7 @@ struct ResourceNeeds {
   PerResource<double> demand{};
   DemandBound bound{};
   double remaining_errors{};  ///< the error rate that no hardware lowers; 0 if it is unknown
+  PeakLoad peak_load{};
 
   ResourceNeed highest() const;
   /// The same without space.

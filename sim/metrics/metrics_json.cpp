@@ -10,6 +10,7 @@
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/metric_sinks.h"
+#include "sim/metrics/window_metrics.h"
 
 namespace shardsim {
 namespace {
@@ -119,6 +120,7 @@ void describe_empty_run(MetricSink& sink) {
   MetricsInput input;
   input.recorder = &recorder;
   describe_metrics(input, sink);
+  describe_window({}, sink);
   describe_challenge({}, sink);
 }
 

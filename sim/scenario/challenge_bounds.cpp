@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
@@ -16,14 +16,6 @@
 namespace shardsim {
 
 namespace {
-
-/// The escaped name of the operation that a metric is about; empty if there is none.
-std::string_view operation_of_bounded_metric(std::string_view metric) {
-  constexpr std::string_view kOperationsPrefix = "/metrics/ops/";
-  if (!metric.starts_with(kOperationsPrefix)) return {};
-  metric.remove_prefix(kOperationsPrefix.size());
-  return metric.substr(0, metric.find('/'));
-}
 
 Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenario& scenario,
                                            const std::vector<MetricName>& declared) {
@@ -54,21 +46,26 @@ Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenar
   const Parsed<double> limit =
       parse_bound_in_unit(JsonValue::of_string(std::string{parts->bound}), name->unit);
   if (!limit.value) return error(limit.wrong.text());
-  const bool is_lag = name->background == Background::lag;
-  const bool is_move = std::ranges::count(kTimedMoves, metric, &TimedMove::time) > 0;
-  return {.value = MeasuredBound{
-              .label = is_lag || is_move ? "the " + name->heading : std::string{parts->metric},
-              .metric = metric,
-              .dimension = dimension_of(*name),
-              .is_upper = parts->sign == '<',
-              .limit = *limit.value,
-              .brief_label = is_lag    ? "lag"
-                             : is_move ? "takes"
-                                       : "",
-              .is_of_optional_work = is_lag || is_move}};
+  return {.value = bound_on(metric, *name, std::string{parts->metric}, parts->sign == '<',
+                            *limit.value)};
 }
 
 }  // namespace
+
+MeasuredBound bound_on(const std::string& metric, const MetricName& declared, std::string label,
+                       bool is_upper, double limit) {
+  const bool is_lag = declared.background == Background::lag;
+  const bool is_move = std::ranges::count(kTimedMoves, metric, &TimedMove::time) > 0;
+  return {.label = is_lag || is_move ? "the " + declared.heading : std::move(label),
+          .metric = metric,
+          .dimension = dimension_of(declared),
+          .is_upper = is_upper,
+          .limit = limit,
+          .brief_label = is_lag    ? "lag"
+                         : is_move ? "takes"
+                                   : "",
+          .is_of_optional_work = is_lag || is_move};
+}
 
 std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
                                                  std::vector<Problem>& errors) {
@@ -84,22 +81,6 @@ std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
     }
   }
   return bounds;
-}
-
-void measure_challenge_bounds(std::vector<MeasuredBound>& bounds, const Numbers& metrics) {
-  const auto value_of = [&](const std::string& metric) {
-    const auto found = metrics.find(metric);
-    return found != metrics.end() ? found->second : kUnknown;
-  };
-  std::erase_if(bounds, [&](const MeasuredBound& bound) {
-    const std::string_view operation = operation_of_bounded_metric(bound.metric);
-    return value_of(fmt::format("/metrics/ops/{}/offered", operation)) == 0 ||
-           (bound.is_of_optional_work && std::isnan(value_of(bound.metric)));
-  });
-  for (MeasuredBound& bound : bounds) {
-    bound.value = value_of(bound.metric);
-    bound.is_estimate = value_of(estimate_marker_of(bound.metric)) > 0;
-  }
 }
 
 }  // namespace shardsim

@@ -1,10 +1,11 @@
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
-#include "sim/metrics/metric_path.h"
+#include "sim/metrics/metric_names.h"
 
 namespace shardsim {
 
@@ -14,7 +15,9 @@ class Scenario;
 std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
                                                  std::vector<Problem>& errors);
 
-/// Gives each bound its value, and drops those on operations, lags and moves that the run lacks.
-void measure_challenge_bounds(std::vector<MeasuredBound>& bounds, const Numbers& metrics);
+/// A bound on a metric with this declaration. Messages call it `label`, unless it is a lag or a
+/// move.
+MeasuredBound bound_on(const std::string& metric, const MetricName& declared, std::string label,
+                       bool is_upper, double limit);
 
 }  // namespace shardsim

@@ -23,6 +23,7 @@
 #include "sim/scenario/followed_requests.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/time_scales.h"
+#include "sim/scenario/window_watch.h"
 
 namespace shardsim {
 
@@ -30,17 +31,6 @@ namespace {
 
 /// A request that is still open this long after the load has ended counts as failed.
 constexpr Duration kMaxWaitForRequests = std::chrono::seconds{60};
-
-void measure_migrations(const SystemReport& report, Observations& run) {
-  for (const RebalanceOperation& operation : report.rebalances) {
-    if (operation.stopped_by) run.stalled = {operation.cause, operation.stopped_by};
-    if (!operation.ideal_fraction) continue;
-    run.moved = std::fmax(run.moved, 0) + operation.keys_moved_fraction;
-    run.moved_without_large_keys =
-        std::fmax(run.moved_without_large_keys, 0) + operation.moved_without_large_keys;
-    run.ideal_moved = std::fmax(run.ideal_moved, 0) + *operation.ideal_fraction;
-  }
-}
 
 /// How long the load goes on after the window for the sake of its batch requests.
 Duration max_wait_for_batches(const Scenario& scenario) {
@@ -59,23 +49,23 @@ ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log)
           std::max(end_of_growth_watch_, scenario.duration + max_wait_for_batches(scenario))),
       requests_(log, scenario.operations(), kStart + scenario.challenge.at,
                 kStart + scenario.warmup, kStart + scenario.duration),
-      growth_(scenario, scenario.warmup),
+      growth_(scenario, growth_rules_of_challenge(scenario)),
       run_{.name = scenario.challenge.name,
            .start = scenario.challenge.at,
            .window_start = scenario.warmup} {
   if (scenario.challenge.demand_threshold) short_run_.emplace(scenario);
   std::vector<Problem> errors;
-  run_.seen.bounds = read_challenge_bounds(scenario, errors);
+  run_.goal.slo = read_challenge_bounds(scenario, errors);
   if (!errors.empty()) throw UsageError(errors);
   const bool has_own_bounds = std::ranges::any_of(scenario.operations(), [&](const Operation& o) {
-    return run_.seen.has_own_error_bound(o.name);
+    return run_.goal.has_own_error_bound(o.name);
   });
   hopeless_error_rate_ =
-      has_own_bounds ? 1 : std::max(run_.seen.allowed_error_rate(), kUsualFailures);
+      has_own_bounds ? 1 : std::max(run_.goal.allowed_error_rate(), kUsualFailures);
 }
 
 bool ChallengeWatch::has_bound_on(bool (*is_metric)(std::string_view)) const {
-  return std::ranges::any_of(run_.seen.bounds, is_metric, &MeasuredBound::metric);
+  return std::ranges::any_of(run_.goal.slo, is_metric, &MeasuredBound::metric);
 }
 
 void ChallengeWatch::open_window(const System& system) {
@@ -132,7 +122,7 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
   run_.scatter_utilization =
       ratio(seconds(report.scatter_seeks), cores * seconds(now_ - scenario_.warmup));
   std::vector<std::string> bounded;
-  for (const MeasuredBound& bound : run_.seen.bounds) bounded.push_back(bound.metric);
+  for (const MeasuredBound& bound : run_.goal.slo) bounded.push_back(bound.metric);
   numbers_ = parse_numeric_metrics(metrics, bounded);
   add_implied_headline_metrics(numbers_);
   count_losses(system, report);
@@ -141,17 +131,10 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
   for (const auto& [label, count] : losses_) {
     if (count > 0) run_.seen.losses.push_back({label, count});
   }
-  measure_migrations(report, run_.seen);
+  measure_migrations(scenario_, report, run_.seen);
   for (const RebalanceOperation& operation : report.rebalances)
     run_.relief = std::max(run_.relief, operation.relief);
   throttles_only_by_key_rate_ = report.has_key_rate_limit && report.capacity.throttled == 0;
-  // A queued join or leave has no plan by which it could be judged.
-  const auto planned = std::ranges::count_if(
-      report.rebalances,
-      [](const RebalanceOperation& operation) { return operation.ideal_fraction.has_value(); });
-  if (!run_.seen.stalled && !report.queued_rebalances.empty() &&
-      planned < std::ranges::count_if(scenario_.events, &EventConfig::changes_membership))
-    run_.seen.stalled = StalledMigration{report.queued_rebalances.front()};
   run_.seen.read_limits([&](const std::string& metric) {
     const auto found = numbers_.find(metric);
     return found != numbers_.end() ? found->second : kUnknown;
@@ -214,20 +197,18 @@ bool ChallengeWatch::has_open_batches() const {
 }
 
 void ChallengeWatch::decide_growth() {
-  // A queue that rises by this share of the offered work needs no confirmation.
-  constexpr double kClearGrowth = 0.05;
   is_growth_decided_ = true;
   if (!growth_.can_judge()) return;
   const PerResource<double> utilizations = growth_.max_utilizations();
-  const double cpu = utilizations[ResourceKind::cpu];
-  const double core = utilizations[ResourceKind::core];
-  const ResourceKind server = core > cpu ? ResourceKind::core : ResourceKind::cpu;
-  if (!run_.seen.overload) run_.seen.overload = growth_.what_saturates(server, kClearGrowth);
+  const double busiest =
+      std::max(utilizations[ResourceKind::cpu], utilizations[ResourceKind::core]);
+  if (!run_.seen.overload) run_.seen.overload = growth_.what_saturates(kClearGrowth);
   if (now_ >= end_of_growth_watch_) {
-    if (!run_.seen.overload) run_.seen.overload = growth_.what_saturates(server);
+    if (!run_.seen.overload) run_.seen.overload = growth_.what_saturates();
     run_.seen.growing_backlog = growth_.which_backlog_grows();
-  } else if (judge_challenge(measured()).holds()) {
-    is_growth_decided_ = std::max(cpu, core) < kNearlySaturated && growth_.what_grows().empty() &&
+  } else if (holds()) {
+    is_growth_decided_ = busiest < kNearlySaturated && !growth_.what_saturates() &&
+                         growth_.which_backlog_grows().empty() &&
                          now_ - scenario_.warmup >= min_growth_watch_time(scenario_);
     next_growth_test_ = std::min(now_ + window_, end_of_growth_watch_);
   }
@@ -238,10 +219,9 @@ bool ChallengeWatch::awaits_requests() const {
   if (count.open > 0) return true;
   // Even a cell that has failed waits for the errors while it adapts.
   if (const std::uint64_t open = requests_.before_window().open;
-      open > 0 && ratio(count.failed + open, count.started) > run_.seen.allowed_error_rate())
+      open > 0 && ratio(count.failed + open, count.started) > run_.goal.allowed_error_rate())
     return true;
-  return (has_open_batches() || next_batch_test_ != Duration::max()) &&
-         judge_challenge(measured()).holds();
+  return (has_open_batches() || next_batch_test_ != Duration::max()) && holds();
 }
 
 bool ChallengeWatch::needs_extra_time() const {
@@ -287,6 +267,8 @@ Numbers ChallengeWatch::corrected_metrics() const {
                                             !is_hopeless() && requests_.in_window().open == 0);
 }
 
+bool ChallengeWatch::holds() const { return judge(measured().seen, run_.goal).holds(); }
+
 ChallengeMetrics ChallengeWatch::measured() const {
   ChallengeMetrics run = observations();
   if (!short_run_) return run;
@@ -324,13 +306,13 @@ ChallengeMetrics ChallengeWatch::observations() const {
                            own.latency.count(),
                            microseconds(KaplanMeier{own.latency, {}}.max_duration())});
   }
-  if (run.seen.bounds.empty()) return run;
+  if (run.goal.slo.empty() || is_overload_certain()) return run;
   JsonSink own;
   describe_challenge(run, own);
   Numbers numbers = corrected_metrics();
   numbers.insert(numbers_.begin(), numbers_.end());
   numbers.merge(parse_numeric_metrics(own.take()));
-  measure_challenge_bounds(run.seen.bounds, numbers);
+  run.seen.metrics = std::move(numbers);
   return run;
 }
 

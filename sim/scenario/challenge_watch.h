@@ -16,7 +16,7 @@ namespace shardsim {
 
 struct SystemReport;
 
-/// Measures what judge_challenge() needs of a run, and decides how long the run goes on.
+/// Measures what judge() needs of a run, and decides how long the run goes on.
 ///
 /// Nearly everything is measured when the window closes. The run then continues under the same load
 /// until the window's requests have ended, batch work only if the design still holds, and by whole
@@ -51,6 +51,7 @@ class ChallengeWatch {
   void close_window(const System& system, const SystemReport& report, std::string_view metrics);
   bool needs_extra_time() const;
   ChallengeMetrics measured() const;
+  bool holds() const;
   /// See corrections_from_followed_requests().
   Numbers corrected_metrics() const;
   /// The utilizations that begin after the window's start: those of long batch requests, and of

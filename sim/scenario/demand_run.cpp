@@ -76,7 +76,7 @@ DemandRun::DemandRun(const Scenario& scenario)
       cluster_(simulation_, cluster_config_, scenario.seed),
       end_(kEndOfDemandRun),
       outcomes_(scenario.operations().size()) {
-  std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
+  std::unique_ptr<Workload> workload = build_scenario_workload(scenario, true);
   workload_ = workload.get();
   source_ = std::make_unique<RequestSource>(std::move(workload), *this);
   if (workload_->length()) source_->end = kStart + scenario.duration;
@@ -86,20 +86,20 @@ DemandRun::DemandRun(const Scenario& scenario)
 }
 
 DemandRun::DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster,
-                     const ClientConfig& clients, Faults faults)
+                     const ClientConfig& clients, const std::vector<EventConfig>* events)
     : scenario_(scenario),
       cluster_config_(std::move(cluster)),
       client_config_(clients),
       cluster_(simulation_, cluster_config_, scenario.seed),
       workload_(&workload),
       end_(kStart + scenario.duration),
-      faults_(faults),
+      events_(events),
       outcomes_(scenario.operations().size()) {
   start_system(workload);
 }
 
 void DemandRun::start_system(Workload& requests) {
-  const bool has_faults = faults_ == Faults::of_scenario;
+  const bool has_faults = events_ != nullptr;
   system_ = scenario_.system_model().build({simulation_, cluster_, *workload_, scenario_.seed,
                                             !has_faults || scenario_.has_static_cluster(),
                                             [this] { return build_scenario_workload(scenario_); }});
@@ -114,7 +114,7 @@ void DemandRun::start_system(Workload& requests) {
   incidents_.emplace(
       cluster_, *system_,
       Incidents::Setup{
-          .events = scenario_.events,
+          .events = *events_,
           .faults = scenario_.faults,
           .seed = scenario_.seed,
           .joined = [this](NodeId /*node*/) { join_times_.push_back(simulation_.now()); },

@@ -22,12 +22,12 @@ namespace shardsim {
 class DemandRun final : private RequestLog {
  public:
   /// An overprovisioned cluster without events, faults or lost messages, and clients that never
-  /// time out. A generated workload is aged and does not end.
+  /// time out. A generated workload is aged, held at its peak, and does not end.
   explicit DemandRun(const Scenario& scenario);
-  enum class Faults : std::uint8_t { none, of_scenario };
-  /// The start of the scenario's own run, on this cluster. It supports only the whole mix.
+  /// The start of the scenario's own run, on this cluster. It supports only the whole mix. With
+  /// `events`, which must outlive it, the run has those and the scenario's faults.
   DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig cluster,
-            const ClientConfig& clients, Faults faults = Faults::none);
+            const ClientConfig& clients, const std::vector<EventConfig>* events = nullptr);
   DemandRun(const DemandRun&) = delete;
   DemandRun& operator=(const DemandRun&) = delete;
   ~DemandRun() override;
@@ -56,7 +56,7 @@ class DemandRun final : private RequestLog {
   SystemReport system_report() const;
   const Cluster& cluster() const { return cluster_; }
   const System& system() const { return *system_; }
-  /// By node; only with Faults::of_scenario.
+  /// By node; only in a run with events.
   const std::vector<Time>& join_times() const { return join_times_; }
   const Workload& workload() const { return *workload_; }
   Duration elapsed() const { return simulation_.now() - kStart; }
@@ -95,7 +95,7 @@ class DemandRun final : private RequestLog {
   Time end_;
   Time warmup_end_{kStart};
   std::unique_ptr<System> system_;
-  Faults faults_{};
+  const std::vector<EventConfig>* events_{};
   std::optional<Incidents> incidents_;
   std::vector<Time> join_times_;
   std::optional<Clients> clients_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -23,72 +24,106 @@ namespace shardsim {
 
 namespace {
 
+/// The times of an ample run.
+struct Timeline {
+  Duration warmup{};
+  Duration duration{};
+  std::vector<EventConfig> events{};
+  ClusterConfig cluster{};
+  bool is_compressed{};
+};
+
+/// A sampled run stands for more requests than an ample one can afford. Nothing queues there, so
+/// its times shrink until it reaches every event, and each stretch keeps its share of the run.
+Timeline timeline_of(const Scenario& scenario, const Workload& workload,
+                     const FinishedRun& finished) {
+  Timeline timeline{scenario.warmup, scenario.duration, scenario.events,
+                    ample_cluster_config(scenario.cluster)};
+  if (!finished.is_sampled || scenario.events.empty()) return timeline;
+  const double factor = finished.requests / workload.expected_until(kStart + scenario.duration);
+  if (!(factor < 1)) return timeline;
+  const auto compress = [factor](Duration& time) {
+    time = Duration{std::llround(factor * static_cast<double>(time.count()))};
+  };
+  for (Duration* time : {&timeline.warmup, &timeline.duration, &timeline.cluster.failure_detection})
+    compress(*time);
+  for (EventConfig& event : timeline.events) {
+    compress(event.at);
+    if (event.lasting) compress(*event.lasting);
+  }
+  timeline.is_compressed = true;
+  return timeline;
+}
+
 /// The time from which neither the load nor the cluster changes during the run.
-Duration time_of_last_change(const Scenario& scenario, const TimeScales& scales,
-                             const Workload& workload) {
-  if (!scenario.faults.empty() || scales.has_changing_rate() || workload.length())
-    return Duration::max();
+Duration time_of_last_change(const Scenario& scenario, const Timeline& timeline,
+                             const TimeScales& scales, const Workload& workload) {
+  if (!scenario.faults.empty() || workload.length()) return Duration::max();
   Duration last{};
   const auto add = [&](Duration at, Duration later) {
-    if (at >= scenario.duration) return;
-    last = std::max(last, later < scenario.duration - at ? at + later : at);
+    if (at >= timeline.duration) return;
+    last = std::max(last, later < timeline.duration - at ? at + later : at);
   };
   for (const TimedChange& change : scales.changes) {
     add(change.at, change.lasts.value_or(Duration{0}));
-    add(change.at, std::min(change.ramp, scenario.duration - change.at - Duration{1}));
+    add(change.at, std::min(change.ramp, timeline.duration - change.at - Duration{1}));
   }
-  for (const EventConfig& event : scenario.events)
+  for (const EventConfig& event : timeline.events)
     add(event.at, event.lasting.value_or(Duration{0}));
-  // Extra requests begin with the challenge.
-  if (scenario.challenge.on && !workload.needs_every_request().empty())
-    add(scenario.challenge.at, {});
+  // Extra requests begin with the challenge, or else within the warm-up.
+  if (!workload.needs_every_request().empty())
+    add(std::min(scenario.challenge.at, timeline.warmup), {});
   return last;
 }
 
 /// Retries of throttled requests would count against the quota again.
-ClientConfig clients_of_ample_run(ClientConfig clients, const OverloadedRun& overloaded) {
-  if (overloaded.is_throttled) clients.retries = 0;
+ClientConfig clients_of_ample_run(ClientConfig clients, const FinishedRun& finished) {
+  if (finished.is_throttled) clients.retries = 0;
   return clients;
 }
 
 class AmpleRun {
  public:
-  AmpleRun(const Scenario& scenario, const OverloadedRun& overloaded)
+  AmpleRun(const Scenario& scenario, const FinishedRun& finished)
       : scenario_(scenario),
-        overloaded_(overloaded),
-        workload_(build_scenario_workload(scenario)),
-        run_(scenario, *workload_, ample_cluster_config(scenario.cluster),
-             clients_of_ample_run(scenario.clients, overloaded), DemandRun::Faults::of_scenario) {}
+        finished_(finished),
+        workload_(build_scenario_workload(scenario, true)),
+        timeline_(timeline_of(scenario, *workload_, finished)),
+        run_(scenario, *workload_, timeline_.cluster,
+             clients_of_ample_run(scenario.clients, finished), &timeline_.events) {}
 
-  std::optional<Demand> measure() {
+  std::optional<Demand> measure(bool has_kept_up) {
     const TimeScales scales = time_scales_of(scenario_);
-    const Duration steady_from = time_of_last_change(scenario_, scales, *workload_);
-    if (overloaded_.is_sampled && steady_from > scenario_.warmup) return {};
+    const Duration steady_from = time_of_last_change(scenario_, timeline_, scales, *workload_);
+    if (finished_.is_sampled && steady_from == Duration::max()) return {};
     const double precise_events = max_events_for_queues(scenario_.cluster.nodes);
     // An overloaded cell may end after little more than half of its time.
-    const double full_events = std::max(precise_events, 2 * overloaded_.events);
+    const double full_events = std::max(precise_events, 2 * finished_.events);
     run_.start_mix({});
-    if (!advance(scenario_.warmup, full_events) && run_.elapsed() < steady_from) return {};
+    if (!advance(timeline_.warmup, full_events) && run_.elapsed() < steady_from) return {};
     begin_window();
     if (scenario_.challenge.demand_threshold) return estimate_in_short_run();
     const bool is_stationary = is_time_invariant(scenario_, *workload_) && !scales.has_stalls &&
                                scales.rhythm == Duration{0} && steady_from <= from_;
-    const bool is_complete = advance(from_ + scenario_.duration - scenario_.warmup,
+    const bool is_complete = advance(from_ + timeline_.duration - timeline_.warmup,
                                      is_stationary ? precise_events : full_events);
     if (is_out_of_memory_ || (!is_complete && steady_from > from_)) return {};
     Demand demand = demand_in_window();
-    const bool has_not_adapted = from_ < scenario_.warmup && scales.adapts_in > from_ - steady_from;
-    if (demand.bound == DemandBound::none && (has_not_adapted || may_prefer_stronger_replicas()))
+    const bool has_not_adapted = from_ < timeline_.warmup && scales.adapts_in > from_ - steady_from;
+    const DemandOnResource& cpu = demand.resources[ResourceKind::cpu];
+    const bool may_spread_peak = has_kept_up && avoids_queues() && cpu.mean < 1 && cpu.max > 1;
+    if (demand.bound == DemandBound::none &&
+        (has_not_adapted || may_spread_peak || may_prefer_stronger_replicas()))
       demand.bound = DemandBound::upper;
     // Errors before the end of the warm-up may belong to a failover.
-    if (from_ < scenario_.warmup) demand.remaining_errors = kUnknown;
+    if (from_ < timeline_.warmup || timeline_.is_compressed) demand.remaining_errors = kUnknown;
     return demand;
   }
 
  private:
   std::optional<Demand> estimate_in_short_run() {
     constexpr double kRelativePrecision = 0.03;
-    DemandEstimator estimator{scenario_.cluster, scenario_.duration - scenario_.warmup};
+    DemandEstimator estimator{scenario_.cluster, timeline_.duration - timeline_.warmup};
     estimator.observe(run_.cluster(), run_.system(), from_);
     std::optional<DemandEstimate> estimate;
     const auto is_over = [&] {
@@ -96,7 +131,7 @@ class AmpleRun {
              (run_.events() > short_run_event_budget(scenario_.cluster) ||
               estimate->busiest().standard_error <= kRelativePrecision * estimate->busiest().peak);
     };
-    while (!is_over() && run_.elapsed() < scenario_.duration) {
+    while (!is_over() && run_.elapsed() < timeline_.duration) {
       if (excess_of_request_memory(run_.cluster())) return {};
       send_until(run_.elapsed() + estimator.time_to_next_look());
       estimator.observe(run_.cluster(), run_.system(), run_.elapsed());
@@ -121,14 +156,14 @@ class AmpleRun {
       const double before = run_.events();
       send_until(std::min(time, run_.elapsed() + step));
       if (run_.events() - before < max_events / kLooks) step *= 2;
-      if (overloaded_.poll) overloaded_.poll();
+      if (finished_.poll) finished_.poll();
     }
     return true;
   }
 
   /// Stops sooner at a resize, whose time the capacity depends on.
   void send_until(Duration time) {
-    for (const EventConfig& event : scenario_.events) {
+    for (const EventConfig& event : timeline_.events) {
       if (!event.resize.empty() && event.at >= run_.elapsed())
         time = std::min(time, event.at + Duration{1});
     }
@@ -149,9 +184,13 @@ class AmpleRun {
     return std::max(seconds(to - std::max(kStart + from_, run_.join_times()[node.index()])), 0.0);
   }
 
-  /// Load-aware routing avoids replicas with queues. Ample nodes have none, so weak ones get more.
+  /// Load-aware routing avoids replicas with queues, but ample nodes have none.
+  bool avoids_queues() const {
+    return run_.has_load_aware_routing() && scenario_.system_properties().replicas > 1;
+  }
+
   bool may_prefer_stronger_replicas() const {
-    if (!run_.has_load_aware_routing() || scenario_.system_properties().replicas < 2) return false;
+    if (!avoids_queues()) return false;
     const auto strength = [this](std::uint32_t i) {
       const Node::Setup& setup = run_.cluster()[NodeId{i}].setup();
       return setup.servers * setup.speed;
@@ -159,7 +198,7 @@ class AmpleRun {
     for (std::uint32_t i = 1; i < run_.cluster().size(); ++i) {
       if (strength(i) != strength(0)) return true;
     }
-    return std::ranges::any_of(scenario_.events, [](const auto& e) { return !e.slow.empty(); });
+    return std::ranges::any_of(timeline_.events, [](const auto& e) { return !e.slow.empty(); });
   }
 
   void begin_window() {
@@ -172,12 +211,6 @@ class AmpleRun {
       counters_before_.push_back(run_.cluster().counters_as_member(NodeId{i}));
   }
 
-  /// The ample cluster has no pauses, which take this share of a real node's time.
-  double paused_share() const {
-    const PausesConfig& pauses = scenario_.cluster.node.pauses;
-    return pauses.on ? seconds(pauses.length.mean()) / seconds(pauses.every) : 0;
-  }
-
   NodeLoads node_loads() const {
     const Cluster& cluster = run_.cluster();
     NodeLoads loads{.joined = run_.join_times()};
@@ -187,8 +220,8 @@ class AmpleRun {
           i < counters_before_.size() ? counters_before_[i] : NodeCounters{};
       const NodeCounters after = cluster.counters_as_member(node);
       loads.member_s.push_back(member_s(node));
-      loads.busy_s.push_back(seconds(Duration{after.busy_ns - before.busy_ns}) /
-                             (1 - paused_share()));
+      loads.busy_s.push_back(1e-9 * (cpu_demand_ns(after, cluster.config(), scenario_.cluster) -
+                                     cpu_demand_ns(before, cluster.config(), scenario_.cluster)));
       loads.capacity_s.push_back(member_s(node) * capacities_[i].cores - capacities_[i].missing_s);
       loads.requests.push_back(static_cast<double>(after.requests - before.requests));
       loads.weights.push_back(cluster.placement_member(node).weight * member_s(node));
@@ -215,9 +248,6 @@ class AmpleRun {
     Demand demand = meter_.measure(window);
     demand.is_of_ample_run = true;
     demand.remaining_errors = ratio(errors, offered);
-    DemandOnResource& core = demand.resources[ResourceKind::core];
-    for (double* share : {&core.max, &core.mean, &core.without_streaming})
-      *share /= 1 - paused_share();
     if (is_throttled(report)) demand.bound = DemandBound::lower;
     return demand;
   }
@@ -228,8 +258,9 @@ class AmpleRun {
   };
 
   const Scenario& scenario_;
-  const OverloadedRun& overloaded_;
+  const FinishedRun& finished_;
   std::unique_ptr<Workload> workload_;
+  Timeline timeline_;
   DemandRun run_;
   DemandMeter meter_{run_.cluster(), run_.system(), scenario_.cluster};
   Duration from_{};
@@ -241,9 +272,9 @@ class AmpleRun {
 
 }  // namespace
 
-std::optional<Demand> measure_excess_demand(const Scenario& scenario,
-                                            const OverloadedRun& overloaded) {
-  return AmpleRun{scenario, overloaded}.measure();
+std::optional<Demand> measure_excess_demand(const Scenario& scenario, const FinishedRun& finished,
+                                            bool has_kept_up) {
+  return AmpleRun{scenario, finished}.measure(has_kept_up);
 }
 
 }  // namespace shardsim

@@ -1,6 +1,7 @@
 #pragma once
-// The demand of an overloaded run: the same requests, rate, seed and faults on machines with ample
-// capacity. Nothing queues there, so no request is rejected or retried because of the overload.
+// The demand that a run's utilization does not show: the same requests, seed and faults on machines
+// with ample capacity, at the highest rate. Nothing queues there, so no request is rejected or
+// retried because of an overload.
 
 #include <functional>
 #include <optional>
@@ -11,17 +12,19 @@ namespace shardsim {
 
 class Scenario;
 
-struct OverloadedRun {
+struct FinishedRun {
   double events{};
+  double requests{};  ///< simulated in those events
   bool is_sampled{};
   bool is_throttled{};           ///< by a quota, which ample machines do not lift
   std::function<void()> poll{};  ///< called now and then; it may throw to cancel the measurement
 };
 
 /// Measures it in the scenario's window, without the demand on space. The run ends early once its
-/// events reach a budget that follows from those of the overloaded run. Nullopt if it then misses a
-/// change of the load or the cluster, or if it needs too much memory.
-std::optional<Demand> measure_excess_demand(const Scenario& scenario,
-                                            const OverloadedRun& overloaded);
+/// events reach a budget that follows from those of the finished run. Nullopt if it then misses a
+/// change of the load or the cluster, or if it needs too much memory. `has_kept_up` says that the
+/// finished run was not overloaded, so that only its peak is in question.
+std::optional<Demand> measure_excess_demand(const Scenario& scenario, const FinishedRun& finished,
+                                            bool has_kept_up);
 
 }  // namespace shardsim

@@ -34,7 +34,7 @@ Numbers latencies_of_ended_requests(const Histogram& succeeded, std::uint64_t fa
 
 Numbers corrections_from_followed_requests(const Numbers& window_metrics,
                                            const ChallengeRequests& requests,
-                                           const Observations& seen, bool is_complete) {
+                                           const Measurement& seen, bool is_complete) {
   Numbers corrections;
   const auto correct_latencies = [&](const std::string& path, const Histogram& succeeded,
                                      std::uint64_t failed, bool is_batch) {

@@ -14,6 +14,6 @@ namespace shardsim {
 /// always for batch work.
 Numbers corrections_from_followed_requests(const Numbers& window_metrics,
                                            const ChallengeRequests& requests,
-                                           const Observations& seen, bool is_complete);
+                                           const Measurement& seen, bool is_complete);
 
 }  // namespace shardsim

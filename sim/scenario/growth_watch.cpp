@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <cmath>
+#include <utility>
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_storage.h"
@@ -20,13 +21,6 @@ constexpr double kNeverIdleNode = 0.999;
 
 double max_of(const std::vector<double>& values) {
   return values.empty() ? 0 : std::ranges::max(values);
-}
-
-bool can_show_backlog_growth(const Scenario& scenario, Duration start) {
-  if (scenario.challenge.on) return challenge_shows_backlog_growth(scenario);
-  const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
-  return scenario.has_static_cluster() && rules.effects_last <= scenario.warmup - start &&
-         3 * rules.rhythm / 2 <= scenario.duration - scenario.warmup;
 }
 
 Duration backlog_delay_of(const Scenario& scenario) {
@@ -60,49 +54,66 @@ Duration max_growth_watch_time(const Scenario& scenario) {
   return std::max(4 * (scenario.duration - scenario.warmup), 2 * min_growth_watch_time(scenario));
 }
 
-GrowthWatch::GrowthWatch(const Scenario& scenario, Duration start)
-    : scenario_(&scenario),
-      start_(start),
-      watches_backlogs_(can_show_backlog_growth(scenario, start)) {}
+GrowthRules growth_rules_of_challenge(const Scenario& scenario) {
+  return {
+      .start = scenario.warmup,
+      .watches_backlogs = challenge_shows_backlog_growth(scenario),
+      .drops_start_from = scenario.challenge.demand_threshold ? Duration{0} : scenario.duration};
+}
+
+GrowthRules growth_rules_of_stated_length(const Scenario& scenario) {
+  const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
+  const Duration start = scenario.fills_caches.value_or(RateStep{}).at;
+  return {.start = start,
+          .watches_backlogs = scenario.has_static_cluster() &&
+                              rules.effects_last <= scenario.warmup - start &&
+                              3 * rules.rhythm / 2 <= scenario.duration - scenario.warmup,
+          .drops_start_from =
+              scenario.has_static_cluster_and_placement() ? Duration{0} : Duration::max()};
+}
 
 void GrowthWatch::observe(const RunProgress& progress) {
-  if (progress.simulated < last_)
-    *this = GrowthWatch{*scenario_, start_};  // a sampled run restarts
   last_ = progress.simulated;
   if (last_ <= scenario_->warmup) return;
-  if (scenario_->challenge.on) {
-    is_migrating_ = progress.system->moving();
-    if (window_.empty()) serving_nodes_ = nodes_serving_requests(*progress.cluster, is_migrating_);
-  }
-  Look& look = window_.emplace_back();
-  look.at_s = seconds(last_ - start_);
+  is_migrating_ = progress.system->moving();
+  if (window_.empty()) serving_nodes_ = nodes_serving_requests(*progress.cluster, is_migrating_);
+  if (unused_.empty()) unused_.emplace_back();
+  Look& look = window_.emplace_back(std::move(unused_.back()));
+  unused_.pop_back();
+  look.at_s = seconds(last_ - rules_.start);
   look.requests = static_cast<double>(progress.requests);
-  look.busy_ns =
-      busy_times_of(*progress.cluster, *progress.system, scenario_->cluster, serving_nodes_);
+  look.backlogs.clear();
+  read_busy_times(*progress.cluster, scenario_->cluster, serving_nodes_, look.busy_ns);
   observe_nodes(*progress.cluster, look);
+  const bool asks_system = rules_.reserved_looks == 0;
+  if (asks_system) add_busy_times_of_system(*progress.system, look.busy_ns);
   constexpr std::size_t kStride = 3;  // a system's metrics take long to compute
-  if (watches_backlogs_ && observations_++ % kStride == 0) {
+  if (asks_system && rules_.watches_backlogs && observations_ % kStride == 0) {
     for (const Backlog& backlog : backlogs_of(*progress.system))
       look.backlogs[backlog.label] = backlog;
     last_backlogs_ = look.backlogs;
   }
-  const bool drops_first_quarter =
-      scenario_->challenge.on
-          ? last_ > scenario_->duration || scenario_->challenge.demand_threshold.has_value()
-          : scenario_->has_static_cluster_and_placement();
-  while (drops_first_quarter && window_.front().at_s < look.at_s / 4) window_.pop_front();
+  if (observations_++ == 0) {
+    unused_.assign(rules_.reserved_looks, look);
+    window_.reserve(rules_.reserved_looks);
+  }
+  while (last_ > rules_.drops_start_from && window_.front().at_s < window_.back().at_s / 4) {
+    unused_.push_back(std::move(window_.front()));
+    window_.erase(window_.begin());
+  }
 }
 
 void GrowthWatch::observe_nodes(const Cluster& cluster, Look& look) const {
   // The loser of two tied requests is dropped too, but its work was done elsewhere.
   const bool counts_drops = !(scenario_->clients.hedge.on && scenario_->clients.hedge.cancel);
+  look.nodes.clear();
   for (std::uint32_t i = 0; i < cluster.size(); ++i) {
     const Node& node = cluster[NodeId{i}];
     const NodeCounters counters = node.counters();
     const auto turned_away = static_cast<double>(counters.rejected + counters.shed +
                                                  (counts_drops ? counters.dropped : 0));
     const double length = node.is_up() ? node.queue_length() : 0;
-    const bool compacts = watches_backlogs_ && node.storage() != nullptr;
+    const bool compacts = rules_.watches_backlogs && node.storage() != nullptr;
     look.nodes.push_back({static_cast<double>(counters.jobs), length, turned_away,
                           compacts ? seconds(node.storage()->compaction_backlog()) : 0});
   }
@@ -137,12 +148,7 @@ bool GrowthWatch::grows_on_node(std::size_t node, double NodeQueue::*level, doub
       min_rise);
 }
 
-UnboundedGrowth GrowthWatch::what_grows(ResourceKind server, double min_share) const {
-  if (const auto saturated = what_saturates(server, min_share)) return {.overload = saturated};
-  return {.backlog = which_backlog_grows(min_share)};
-}
-
-std::optional<Saturation> GrowthWatch::what_saturates(ResourceKind server, double min_share) const {
+std::optional<Saturation> GrowthWatch::what_saturates(double min_share) const {
   if (!can_judge()) return {};
   const PerResource<double> utilizations = max_utilizations();
   // Only nodes show their queues. A consumer reports the work that it is offered.
@@ -154,9 +160,15 @@ std::optional<Saturation> GrowthWatch::what_saturates(ResourceKind server, doubl
     const double limit = r.kind == ResourceKind::consumer ? 1 + min_share : kSaturated;
     if (utilizations[r.kind] > limit) return Saturation{.resource = r.kind};
   }
-  const Saturation saturated{.resource = server};
+  const bool is_of_core = utilizations[ResourceKind::core] > utilizations[ResourceKind::cpu];
+  const Saturation saturated{.resource = is_of_core ? ResourceKind::core : ResourceKind::cpu};
   if (overflows(min_share)) return saturated;
+  const std::vector<double> busy = utilizations_since(0, ResourceKind::cpu);
+  const bool is_steady =
+      rules_.drops_start_from <= scenario_->warmup && !scenario_->challenge.demand_threshold;
   for (std::size_t i = 0; i < window_.front().nodes.size(); ++i) {
+    // Among thousands of nodes, some queue rises by chance. That node is also idle at times.
+    if (is_steady && std::max(busy[i], utilizations[ResourceKind::core]) <= kSaturated) continue;
     const double jobs = window_.back().nodes[i].jobs - window_.front().nodes[i].jobs;
     if (grows_on_node(i, &NodeQueue::length, significant_share_of(jobs, min_share) * jobs))
       return saturated;
@@ -164,12 +176,12 @@ std::optional<Saturation> GrowthWatch::what_saturates(ResourceKind server, doubl
   return {};
 }
 
-std::string GrowthWatch::which_backlog_grows(double min_share) const {
+std::string GrowthWatch::which_backlog_grows() const {
   if (!can_judge()) return {};
   const Look& from = window_.front();
   const Look& to = window_.back();
   const double window_s = to.at_s - from.at_s;
-  const auto share_of = [=](double count) { return significant_share_of(count, min_share); };
+  const auto share_of = [](double count) { return significant_share_of(count, 0); };
   for (std::size_t i = 0; i < from.nodes.size(); ++i) {
     const double jobs = to.nodes[i].jobs - from.nodes[i].jobs;
     if (grows_on_node(i, &NodeQueue::compaction_s, share_of(jobs) * window_s))

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,12 +13,22 @@
 
 namespace shardsim {
 
-/// What grows in a run, of which at most one is set.
-struct UnboundedGrowth {
-  std::optional<Saturation> overload{};
-  std::string backlog{};  ///< its label
-  bool empty() const { return !overload && backlog.empty(); }
+/// A queue that rises by this share of the offered work needs no confirmation.
+inline constexpr double kClearGrowth = 0.05;
+
+struct GrowthRules {
+  Duration start{};  ///< when the load reaches its full rate
+  /// False if backlogs grow at any rate, as before the first batch of work is due.
+  bool watches_backlogs{};
+  /// From this time on, the first quarter of the time since `start` is dropped as a transient.
+  Duration drops_start_from{};
+  /// With a number of looks, the watch allocates only at the first. It then leaves out the system's
+  /// own backlogs and consumers, whose lag and demand the run reports at its end.
+  std::size_t reserved_looks{};
 };
+
+GrowthRules growth_rules_of_challenge(const Scenario& scenario);
+GrowthRules growth_rules_of_stated_length(const Scenario& scenario);
 
 /// Tests at any time of a run whether a queue or a backlog grows. It judges a window: the measured
 /// time, without the first quarter of a steady run. A level grows if its minimum rises from the
@@ -28,24 +37,21 @@ struct UnboundedGrowth {
 /// for n jobs or requests. Minima ignore bursts that are worked off. The verdict depends only on
 /// simulated time, so it is deterministic.
 ///
-/// In a challenge, backlogs count despite faults. The first quarter is dropped only in extra time
-/// and in short runs. Nodes that are joining or out of service have no utilization, and a migration
-/// may keep disks and network interfaces busy.
+/// Nodes that are joining or out of service have no utilization, and a migration may keep disks and
+/// network interfaces busy.
 class GrowthWatch {
  public:
-  /// `start` is when the load reaches its full rate; earlier times do not count as part of the run.
-  explicit GrowthWatch(const Scenario& scenario, Duration start = {});
+  GrowthWatch(const Scenario& scenario, const GrowthRules& rules)
+      : scenario_(&scenario), rules_(rules) {}
 
   void observe(const RunProgress& progress);
   /// Whether each quarter of the window has observations.
   bool can_judge() const;
-  /// `server` is what serves a node's queue: its CPU or a core. A level must also rise by
-  /// `min_share` of the work offered. A resource that is never idle counts too, if its queue is not
-  /// observed, or turns away more than that share in the window's second half.
-  UnboundedGrowth what_grows(ResourceKind server = ResourceKind::cpu, double min_share = 0) const;
-  /// The two parts of what_grows().
-  std::optional<Saturation> what_saturates(ResourceKind server, double min_share = 0) const;
-  std::string which_backlog_grows(double min_share = 0) const;
+  /// A level must also rise by `min_share` of the work offered. A resource that is never idle
+  /// counts too, if its queue is not observed, or turns away more than that share in the window's
+  /// second half.
+  std::optional<Saturation> what_saturates(double min_share = 0) const;
+  std::string which_backlog_grows() const;
   /// That of the most loaded instance of each resource in the window; 0 for quotas.
   PerResource<double> max_utilizations() const;
   /// The same in about the last `time` of the window.
@@ -59,7 +65,7 @@ class GrowthWatch {
     double compaction_s{};
   };
   struct Look {
-    double at_s{};  ///< since start_
+    double at_s{};  ///< since GrowthRules::start
     double requests{};
     std::vector<NodeQueue> nodes{};
     ResourceTimes busy_ns{};
@@ -75,16 +81,14 @@ class GrowthWatch {
   bool grows_on_node(std::size_t node, double NodeQueue::*level, double min_rise) const;
 
   const Scenario* scenario_;
-  Duration start_;
-  /// False if backlogs grow at any rate: after a fault, before the first batch of work is due, or
-  /// within the period of such batches.
-  bool watches_backlogs_;
+  GrowthRules rules_;
   Duration last_{};
   std::size_t observations_{};
-  std::deque<Look> window_;
+  std::vector<Look> window_;
+  std::vector<Look> unused_;  ///< keep their memory
   std::map<std::string, Backlog> last_backlogs_;
-  std::vector<bool> serving_nodes_;  ///< empty unless in a challenge
-  bool is_migrating_{};              ///< false unless in a challenge
+  std::vector<bool> serving_nodes_;
+  bool is_migrating_{};
 };
 
 /// How long a challenge is watched for growth from the start of its window: for at least two

@@ -11,6 +11,7 @@
 #include "sim/scenario/demand.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/time_scales.h"
 
 namespace shardsim {
 
@@ -52,12 +53,12 @@ struct LoadCheckInput {
   double mean_cpu_utilization() const {
     const std::uint32_t per_shard = e.system_properties().nodes_per_shard;
     const double rate = mean_request_rate();
-    if (per_shard == 1) return rate * pilot.servers.mean_busy_ns_per_request() * 1e-9;
+    if (per_shard == 1) return rate * pilot.cpu().mean_busy_ns_per_request() * 1e-9;
     double sum = 0;
     for (std::uint32_t first = 0; first < e.cluster.nodes; first += per_shard) {
       double limit = HUGE_VAL;
       for (std::uint32_t n = first; n < first + per_shard; ++n)
-        limit = std::min(limit, pilot.servers.max_throughput_of(n));
+        limit = std::min(limit, pilot.cpu().max_throughput_of(n));
       sum += rate / limit;
     }
     return sum * per_shard / e.cluster.nodes;
@@ -72,8 +73,8 @@ struct LoadCheckInput {
 /// Warns if one row lock or core is saturated, which larger or more nodes do not cure.
 void check_hot_key_contention(const LoadCheckInput& input, std::vector<Problem>& problems) {
   const double rate = input.mean_request_rate();
-  const double lock_limit = input.pilot.hottest_lock.max_throughput();
-  const double core_limit = input.pilot.cores.max_throughput();
+  const double lock_limit = input.pilot.limit_of(ResourceKind::row_lock);
+  const double core_limit = input.pilot.limit_of(ResourceKind::core);
   if (rate >= lock_limit) {
     const std::string advice = input.e.system_part<SchemaFacts>().table_lock_advice();
     problems.push_back(lasting_overload_warning(
@@ -86,14 +87,14 @@ void check_hot_key_contention(const LoadCheckInput& input, std::vector<Problem>&
                        : advice));
   }
   // If the whole node is saturated, check_node_utilization() reports that.
-  if (rate < core_limit || rate >= input.pilot.servers.max_throughput()) return;
+  if (rate < core_limit || rate >= input.pilot.limit_of(ResourceKind::cpu)) return;
   problems.push_back(lasting_overload_warning(
       "/cluster/node/contention",
       fmt::format(
           "the most loaded core would need {} utilization, although no node needs more than "
           "{}: that core limits the cluster to {} requests/s",
           format_load_percent(rate / core_limit),
-          format_load_percent(rate / input.pilot.servers.max_throughput()),
+          format_load_percent(rate / input.pilot.limit_of(ResourceKind::cpu)),
           readable_count(core_limit)),
       "spread the hot key by caching, salting or a finer partition key"));
 }
@@ -101,7 +102,7 @@ void check_hot_key_contention(const LoadCheckInput& input, std::vector<Problem>&
 /// Warns if a fixed number of routers is saturated, which more nodes do not cure.
 void check_router_load(const LoadCheckInput& input, std::vector<Problem>& problems) {
   const RoutersConfig& routers = input.e.cluster.routers;
-  const double limit = input.pilot.routers.max_throughput();
+  const double limit = input.pilot.limit_of(ResourceKind::routers);
   const double utilization = input.mean_request_rate() / limit;
   if (!routers.count || utilization < 1) return;
   problems.push_back(lasting_overload_warning(
@@ -114,8 +115,8 @@ void check_router_load(const LoadCheckInput& input, std::vector<Problem>& proble
 }
 
 void check_cache_load(const LoadCheckInput& input, std::vector<Problem>& problems) {
-  const double cpu_limit = input.pilot.caches.max_throughput();
-  const double limit = std::min(cpu_limit, input.pilot.cache_interfaces.max_throughput());
+  const double cpu_limit = input.pilot.limit_of(ResourceKind::caches);
+  const double limit = std::min(cpu_limit, input.pilot.limit_of(ResourceKind::cache_network));
   if (std::isinf(limit) || input.mean_request_rate() < limit) return;
   problems.push_back(lasting_overload_warning(
       "/store/caches",
@@ -133,34 +134,33 @@ bool changes_membership(const Scenario& scenario) {
 /// Warns if the CPU, disk or network interface of the most loaded node is saturated. A nearly
 /// idle cluster gets a note.
 void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& problems) {
-  const Pilot& t = input.pilot;
+  using enum ResourceKind;
   const double rate = input.mean_request_rate();
   const std::string pace = input.workload.pace().first;
-  const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
-  if (busy(t.disks) >= 1 && t.demand->resources[ResourceKind::disk_writes].max_s >
-                                t.demand->resources[ResourceKind::disk].max_s) {
+  const auto busy = [&](ResourceKind kind) { return rate / input.pilot.limit_of(kind); };
+  if (busy(disk_writes) >= 1 && busy(disk_writes) > busy(disk)) {
     problems.push_back(lasting_overload_warning(
         "/cluster/node/disk/write_bandwidth",
         fmt::format("writes saturate the most loaded disk: it would need {} of its bandwidth",
-                    format_load_percent(busy(t.disks))),
+                    format_load_percent(busy(disk_writes))),
         "raise the bandwidth, or /cluster/nodes"));
-  } else if (busy(t.disks) >= 1) {
+  } else if (busy(disk) >= 1) {
     problems.push_back(lasting_overload_warning(
         "/cluster/node/memory",
         fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
-                    format_load_percent(busy(t.disks))),
+                    format_load_percent(busy(disk))),
         "add memory, or raise /cluster/nodes"));
   }
-  if (busy(t.interfaces) >= 1) {
+  if (const double network = std::max(busy(outbound), busy(inbound)); network >= 1) {
     problems.push_back(lasting_overload_warning(
         "/cluster/network/bandwidth",
         fmt::format("the most loaded network interface is saturated: it would need {} utilization",
-                    format_load_percent(busy(t.interfaces))),
+                    format_load_percent(network)),
         "raise the bandwidth"));
   }
   const double mean = input.mean_cpu_utilization();
   const bool by_shard = input.e.system_properties().nodes_per_shard > 1;
-  const double peak = busy(t.servers);
+  const double peak = busy(cpu);
   if (mean >= 1) {
     problems.push_back(lasting_overload_warning(
         pace,
@@ -181,9 +181,7 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
                     "against a mean of {}{}: its queue grows until it is full",
                     format_load_percent(peak), format_load_percent(mean), why),
         "lower the request rate, or balance the load"));
-  } else if (!changes_membership(input.e) &&
-             std::max({peak, busy(t.cores), busy(t.hottest_lock), busy(t.routers), busy(t.caches),
-                       busy(t.cache_interfaces), busy(t.disks), busy(t.interfaces)}) < 0.01) {
+  } else if (!changes_membership(input.e) && rate / input.pilot.max_throughput() < 0.01) {
     problems.push_back({Problem::Kind::note, pace,
                         fmt::format("CPU utilization is at most {}%: there is no queueing, "
                                     "so the results say little about behavior under load",
@@ -203,6 +201,7 @@ double max_cpu_wait_s(const LoadCheckInput& input) {
 /// Warns of a rate peak whose backlog exceeds a node's queue or the client timeout.
 void check_rate_peaks(const LoadCheckInput& input, const std::vector<RatePeriod>& rates,
                       std::vector<Problem>& problems) {
+  using enum ResourceKind;
   const Pilot& t = input.pilot;
   if (input.mean_request_rate() >= t.max_throughput())
     return;  // check_node_utilization() has warned
@@ -215,16 +214,17 @@ void check_rate_peaks(const LoadCheckInput& input, const std::vector<RatePeriod>
     const char* setting{"/cluster/nodes"};
   };
   // Load-aware routing can at best spread a peak evenly over the nodes.
-  const double rebalanced = t.load_aware_routing ? t.servers.load_imbalance() : 1;
+  const double rebalanced = t.load_aware_routing ? t.cpu().load_imbalance() : 1;
   for (const Resource& r :
-       {Resource{"CPU", t.servers.max_throughput() * rebalanced, max_cpu_wait_s(input)},
-        Resource{"hottest core", t.cores.max_throughput(), timeout_s},
-        Resource{"hottest row lock", t.hottest_lock.max_throughput(), timeout_s},
-        Resource{"disk", t.disks.max_throughput(), timeout_s},
-        Resource{"network interface", t.interfaces.max_throughput(), timeout_s},
-        Resource{"CPU", t.routers.max_throughput(), timeout_s, "routers", "/cluster/routers/count"},
-        Resource{"CPU", t.caches.max_throughput(), timeout_s, "caches", "/store/caches/count"},
-        Resource{"network interface", t.cache_interfaces.max_throughput(), timeout_s, "caches",
+       {Resource{"CPU", t.limit_of(cpu) * rebalanced, max_cpu_wait_s(input)},
+        Resource{"hottest core", t.limit_of(core), timeout_s},
+        Resource{"hottest row lock", t.limit_of(row_lock), timeout_s},
+        Resource{"disk", std::min(t.limit_of(disk), t.limit_of(disk_writes)), timeout_s},
+        Resource{"network interface", std::min(t.limit_of(outbound), t.limit_of(inbound)),
+                 timeout_s},
+        Resource{"CPU", t.limit_of(routers), timeout_s, "routers", "/cluster/routers/count"},
+        Resource{"CPU", t.limit_of(caches), timeout_s, "caches", "/store/caches/count"},
+        Resource{"network interface", t.limit_of(cache_network), timeout_s, "caches",
                  "/store/caches/count"}}) {
     if (!std::isfinite(r.max_throughput)) continue;
     const SaturatingPeak peak = worst_saturating_peak(input.e, rates, r.max_throughput);
@@ -241,6 +241,22 @@ void check_rate_peaks(const LoadCheckInput& input, const std::vector<RatePeriod>
                      fmt::format("lower or shorten the peak, or raise {}", r.setting)));
     return;
   }
+}
+
+/// A run is judged by the demand of its highest rate, even if it ends before that.
+void check_peak_beyond_run(const LoadCheckInput& input, std::vector<Problem>& problems) {
+  const std::optional<VaryingRate> rate = time_scales_of(input.e).rate;
+  if (!problems.empty() || !rate || !is_judged_at_peak(input.e, *rate, kMinJudgedPeak)) return;
+  const double demand = rate->peak.per_second * input.e.workload().requests_per_arrival() /
+                        input.pilot.max_throughput() /
+                        (input.pilot.load_aware_routing ? input.pilot.cpu().load_imbalance() : 1);
+  if (demand < 1) return;
+  problems.push_back(load_warning(
+      input.workload.pace().first,
+      fmt::format(
+          "the rate peaks at {}/s, where the busiest resource would need {} of its capacity",
+          readable_count(rate->peak.per_second), format_load_percent(demand)),
+      "lower the peak, or raise /cluster/nodes"));
 }
 
 /// The mean request rate from `from` to `to`; 0 if `rates` cover none of that time.
@@ -295,8 +311,10 @@ void check_slow_nodes(const LoadCheckInput& input, const std::vector<RatePeriod>
     for (const std::uint32_t node : event.slow) {
       const double rate =
           mean_rate_between(rates, kStart + event.at, end_of_slowdown(input.e, event, node));
-      const double own = rate / std::min(input.pilot.servers.max_throughput_of(node),
-                                         input.pilot.disks.max_throughput_of(node));
+      double own = 0;
+      for (const ResourceKind kind :
+           {ResourceKind::cpu, ResourceKind::disk, ResourceKind::disk_writes})
+        own = std::max(own, rate / input.pilot.work[kind].max_throughput_of(node));
       if (own <= utilization) continue;
       utilization = own;
       most_loaded = node;
@@ -326,7 +344,7 @@ void check_slow_nodes(const LoadCheckInput& input, const std::vector<RatePeriod>
 
 /// Warns if the most loaded log consumer can't keep up with its partition.
 void check_log_consumer_load(const LoadCheckInput& input, std::vector<Problem>& problems) {
-  const NodeWork& consumers = input.pilot.consumers;
+  const NodeWork& consumers = input.pilot.work[ResourceKind::consumer];
   const double utilization = input.mean_request_rate() / consumers.max_throughput();
   if (utilization < 1) return;
   const double mean = utilization / consumers.load_imbalance();
@@ -355,6 +373,7 @@ std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& wor
   check_router_load(input, found);
   check_cache_load(input, found);
   check_rate_peaks(input, rates, found);
+  check_peak_beyond_run(input, found);
   check_slow_nodes(input, rates, found);
   check_log_consumer_load(input, found);
   return found;
@@ -367,8 +386,8 @@ std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Wo
   const double replicas = p.replica_count_of_hottest_key();
   const double imbalance =
       scenario.system_properties().nodes_per_shard == 1
-          ? pilot.servers.load_imbalance()
-          : p.mean_request_rate() / pilot.servers.max_throughput() / p.mean_cpu_utilization();
+          ? pilot.cpu().load_imbalance()
+          : p.mean_request_rate() / pilot.limit_of(ResourceKind::cpu) / p.mean_cpu_utilization();
   if (scenario.cluster.nodes * share <= replicas || !(imbalance >= kImbalanceThreshold)) return {};
   return Problem{
       Problem::Kind::note, "/workload/keys",

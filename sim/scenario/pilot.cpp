@@ -108,32 +108,18 @@ class PilotRun {
   }
 
   Pilot view() const {
+    Pilot pilot{.rate = mean_rate(),
+                .events_of_request = demand_.events_per_request,
+                .load_aware_routing = run_.has_load_aware_routing(),
+                .slowest_latency_s = run_.slowest_latency_s(),
+                .demand = std::make_shared<const RequestDemand>(demand_)};
     const ResourceTimes demand_ns = mix_.demand_ns();
-    const auto work = [&](ResourceKind kind) {
-      return node_work_of(demand_ns[kind], demand_.resources[kind].max_s);
-    };
-    Pilot pilot{
-        .rate = mean_rate(),
-        .events_of_request = demand_.events_per_request,
-        .servers = work(ResourceKind::cpu),
-        .disks = std::ranges::min({work(ResourceKind::disk), work(ResourceKind::disk_writes)}, {},
-                                  &NodeWork::max_throughput),
-        .interfaces = std::ranges::min({work(ResourceKind::outbound), work(ResourceKind::inbound)},
-                                       {}, &NodeWork::max_throughput),
-        .too_late = {},
-        .consumers = work(ResourceKind::consumer),
-        .load_aware_routing = run_.has_load_aware_routing(),
-        .cores = work(ResourceKind::core),
-        .hottest_lock = work(ResourceKind::row_lock),
-        .routers = work(ResourceKind::routers),
-        .slowest_latency_s = run_.slowest_latency_s(),
-        .demand = std::make_shared<const RequestDemand>(demand_),
-        .caches = work(ResourceKind::caches),
-        .cache_interfaces = work(ResourceKind::cache_network)};
+    for (const ResourceDescription& r : kResourceKinds)
+      pilot.work[r.kind] = node_work_of(demand_ns[r.kind], demand_.resources[r.kind].max_s);
     const double jobs_per_request =
         std::max(1.0, run_.jobs()) / run_.sent() / scenario_.cluster.nodes;
     pilot.full_queue_s = scenario_.cluster.node.queue * 1e-9 *
-                         pilot.servers.mean_busy_ns_per_request() / jobs_per_request;
+                         pilot.cpu().mean_busy_ns_per_request() / jobs_per_request;
     if (workload_.closed_loop_clients() > 0 && !real_capacity_)
       pilot.rate = std::min(pilot.rate, pilot.max_throughput());
     return pilot;
@@ -159,7 +145,7 @@ Pilot run_pilot_until(const Scenario& scenario, Workload& workload, double event
   if (pilot.max_utilization() < 1 || pilot.mean_utilization() >= 1) return pilot;
   if (goal == PilotGoal::estimate_cost) return pilot;
   // A request cannot choose its cache.
-  if (goal == PilotGoal::detect_saturation && pilot.rate > pilot.caches.max_throughput())
+  if (goal == PilotGoal::detect_saturation && pilot.rate > pilot.limit_of(ResourceKind::caches))
     return pilot;
   // Requests may avoid a saturated node, which shows only with the real capacity.
   constexpr double kUnsaturated = 0.97;
@@ -171,9 +157,11 @@ Pilot run_pilot_until(const Scenario& scenario, Workload& workload, double event
 }  // namespace
 
 double Pilot::max_throughput() const {
-  return std::min({servers.max_throughput(), disks.max_throughput(), interfaces.max_throughput(),
-                   cores.max_throughput(), hottest_lock.max_throughput(), routers.max_throughput(),
-                   caches.max_throughput(), cache_interfaces.max_throughput()});
+  double limit = HUGE_VAL;
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (r.kind != ResourceKind::consumer) limit = std::min(limit, limit_of(r.kind));
+  }
+  return limit;
 }
 
 Pilot run_pilot(const Scenario& scenario, Workload& workload, double event_threshold) {

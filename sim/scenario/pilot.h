@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/engine/units.h"
+#include "sim/metrics/resource_kinds.h"
 #include "sim/scenario/overload_predictor.h"
 
 namespace shardsim {
@@ -23,38 +24,27 @@ struct Pilot {
   /// Mean request rate over the run, per second. For closed-loop clients it is capped at the max
   /// throughput.
   double rate{};
-  double events_of_request{};  ///< simulator events per request
-  /// CPU time per request.
-  NodeWork servers{};
-  /// Disk time per request.
-  NodeWork disks{};
-  NodeWork interfaces{};  ///< network time per request, in the busier direction
+  double events_of_request{};    ///< simulator events per request
+  PerResource<NodeWork> work{};  ///< time per request of each instance; empty for quotas and space
   /// Per operation: the share of requests that timed out even without queueing.
   std::vector<double> too_late{};
-  double build_s{};       ///< host CPU seconds to build the cluster
-  double each_event_s{};  ///< host CPU seconds per simulated event
-  /// CPU time per request of each log consumer. Not part of max_throughput(), since requests do not
-  /// wait for consumers.
-  NodeWork consumers{};
-  double full_queue_s{};      ///< time that an average node needs to work off a full queue
-  bool load_aware_routing{};  ///< whether replica selection avoids loaded nodes
-  NodeWork cores{};           ///< CPU time per request of each core; empty without shard per core
-  NodeWork hottest_lock{};    ///< hold time per request of the most contended row lock, if any
-  /// CPU time per request and router core; empty unless the number of routers is fixed.
-  NodeWork routers{};
+  double build_s{};            ///< host CPU seconds to build the cluster
+  double each_event_s{};       ///< host CPU seconds per simulated event
+  double full_queue_s{};       ///< time that an average node needs to work off a full queue
+  bool load_aware_routing{};   ///< whether replica selection avoids loaded nodes
   double slowest_latency_s{};  ///< mean latency of the slowest operation, without queueing
   std::shared_ptr<const RequestDemand> demand{};  ///< internal; null without requests
-  NodeWork caches{};  ///< CPU time per request and cache core; empty if caches cost nothing
-  NodeWork cache_interfaces{};
   /// Whether only load-aware routing keeps the most loaded node below saturation.
   bool avoids_saturated_node{};
 
-  /// Max throughput: the request rate that saturates the first CPU, core, row lock, disk, network
-  /// interface, router tier or cache tier. Infinite without measurements.
+  const NodeWork& cpu() const { return work[ResourceKind::cpu]; }
+  /// The request rate that saturates the first instance of a kind. Infinite without measurements.
+  double limit_of(ResourceKind kind) const { return work[kind].max_throughput(); }
+  /// The lowest of these, except that of the log consumers, since requests do not wait for them.
   double max_throughput() const;
   /// Offered utilization: the mean over the nodes' CPUs, and that of the most loaded resource.
   /// Above 1 under overload.
-  double mean_utilization() const { return rate * servers.mean_busy_ns_per_request() * 1e-9; }
+  double mean_utilization() const { return rate * cpu().mean_busy_ns_per_request() * 1e-9; }
   double max_utilization() const { return rate / max_throughput(); }
 };
 

@@ -1,6 +1,7 @@
 #include "sim/scenario/resources.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/cluster/cache_machines.h"
 #include "sim/cluster/cluster.h"
@@ -10,6 +11,21 @@
 #include "sim/cluster/system.h"
 
 namespace shardsim {
+
+namespace {
+
+double unpaused_share_of(const ClusterConfig& real) {
+  const PausesConfig& pauses = real.node.pauses;
+  return pauses.on ? 1 - seconds(pauses.length.mean()) / seconds(pauses.every) : 1;
+}
+
+}  // namespace
+
+double cpu_demand_ns(const NodeCounters& counters, const ClusterConfig& simulated,
+                     const ClusterConfig& real) {
+  const std::int64_t work = simulated.node.pauses.on ? counters.unpaused_ns : counters.busy_ns;
+  return static_cast<double>(work) / unpaused_share_of(real);
+}
 
 void add_busy_times(ResourceTimes& sum, const ResourceTimes& term, double factor) {
   for (const ResourceDescription& r : kResourceKinds) {
@@ -34,8 +50,7 @@ ClusterConfig overprovisioned_cluster_config(ClusterConfig config) {
   constexpr double kMinBitsPerSecond = 10e9;
   if (double& bits = config.network.bandwidth.bits_per_second; bits > 0)
     bits = std::max(kBandwidthFactor * bits, kMinBitsPerSecond);
-  // With this many cores, every job would pay a wake-up, and a pause would count as busy time on
-  // every core.
+  // With this many cores, every job would pay a wake-up. cpu_demand_ns() accounts for the pauses.
   config.node.wake = Duration{0};
   config.node.pauses.on = false;
   return config;
@@ -56,9 +71,10 @@ ResourceTimes streaming_times_of(const Cluster& cluster, const ClusterConfig& re
     const Node& node = cluster[NodeId{i}];
     const StreamingWork& work = node.streaming();
     times[ResourceKind::cpu].push_back(ns(node.executed_streaming_time()) * overprovisioning /
-                                       node.setup().servers);
+                                       node.setup().servers / unpaused_share_of(real));
     for (std::size_t core = 0; core < node.core_busy_times().size(); ++core)
-      times[ResourceKind::core].push_back(core < work.cores.size() ? ns(work.cores[core]) : 0);
+      times[ResourceKind::core].push_back(
+          core < work.cores.size() ? ns(work.cores[core]) / unpaused_share_of(real) : 0);
     times[ResourceKind::disk].push_back(ns(work.disk) / real.node.storage.places);
     times[ResourceKind::outbound].push_back(
         ns(transmission_time(work.sent, real.network.bandwidth)));
@@ -68,9 +84,9 @@ ResourceTimes streaming_times_of(const Cluster& cluster, const ClusterConfig& re
   return times;
 }
 
-ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const ClusterConfig& real,
-                            const std::vector<bool>& counted_nodes) {
-  ResourceTimes busy;
+void read_busy_times(const Cluster& cluster, const ClusterConfig& real,
+                     const std::vector<bool>& counted_nodes, ResourceTimes& busy) {
+  for (std::vector<double>& instances : busy.values) instances.clear();
   const auto add = [&busy](ResourceKind kind, std::int64_t work, double capacity = 1) {
     busy[kind].push_back(static_cast<double>(work) / capacity);
   };
@@ -85,8 +101,10 @@ ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const 
     const auto add_own = [&](ResourceKind kind, std::int64_t work, double capacity = 1) {
       add(kind, counts ? work : 0, capacity);
     };
-    add_own(ResourceKind::cpu, counters.busy_ns, node.setup().servers / overprovisioning);
-    for (const Duration time : node.core_busy_times()) add_own(ResourceKind::core, time.count());
+    add_own(ResourceKind::cpu, std::llround(cpu_demand_ns(counters, cluster.config(), real)),
+            node.setup().servers / overprovisioning);
+    for (const Duration time : node.core_busy_times())
+      add_own(ResourceKind::core, time.count(), unpaused_share_of(real));
     if (storage != nullptr && i < storage->disk_busy.size())
       add_own(ResourceKind::disk, storage->disk_busy[i].count(), real.node.storage.places);
     if (const auto per_s = static_cast<double>(real.node.storage.write_bandwidth.count); per_s > 0)
@@ -108,12 +126,22 @@ ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const 
       add(ResourceKind::cache_network, counters.receiving_ns, bits_per_s / simulated_bits_per_s);
     }
   }
-  if (const std::optional<Duration> time = system.cache_cpu_demand())
-    add(ResourceKind::caches, time->count());
-  for (const Duration time : system.log_consumer_cpu_demand())
-    add(ResourceKind::consumer, time.count());
   if (const RowLocks* locks = cluster.row_locks())
     add(ResourceKind::row_lock, locks->hottest_lock_hold_time().count());
+}
+
+void add_busy_times_of_system(const System& system, ResourceTimes& busy) {
+  if (const std::optional<Duration> time = system.cache_cpu_demand())
+    busy[ResourceKind::caches].push_back(static_cast<double>(time->count()));
+  for (const Duration time : system.log_consumer_cpu_demand())
+    busy[ResourceKind::consumer].push_back(static_cast<double>(time.count()));
+}
+
+ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const ClusterConfig& real,
+                            const std::vector<bool>& counted_nodes) {
+  ResourceTimes busy;
+  read_busy_times(cluster, real, counted_nodes, busy);
+  add_busy_times_of_system(system, busy);
   return busy;
 }
 

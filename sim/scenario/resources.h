@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster_config.h"
+#include "sim/cluster/counters.h"
 #include "sim/metrics/resource_kinds.h"
 
 namespace shardsim {
@@ -24,6 +25,11 @@ ClusterConfig overprovisioned_cluster_config(ClusterConfig config);
 /// The same, except that a fixed number of routers stays, since each has a cache of its own.
 ClusterConfig ample_cluster_config(const ClusterConfig& real);
 
+/// A node's CPU work in the `simulated` cluster, as time on a core of the `real` one. That core
+/// serves nothing during random pauses, so the work takes longer by their share.
+double cpu_demand_ns(const NodeCounters& counters, const ClusterConfig& simulated,
+                     const ClusterConfig& real);
+
 /// The part of busy_times_of() that has streamed the chunks of moves.
 ResourceTimes streaming_times_of(const Cluster& cluster, const ClusterConfig& real);
 
@@ -32,5 +38,10 @@ ResourceTimes streaming_times_of(const Cluster& cluster, const ClusterConfig& re
 /// `counted_nodes` is empty, only the nodes that it marks have busy times above 0.
 ResourceTimes busy_times_of(const Cluster& cluster, const System& system, const ClusterConfig& real,
                             const std::vector<bool>& counted_nodes = {});
+
+/// Its two parts. The first reuses the memory of `busy`.
+void read_busy_times(const Cluster& cluster, const ClusterConfig& real,
+                     const std::vector<bool>& counted_nodes, ResourceTimes& busy);
+void add_busy_times_of_system(const System& system, ResourceTimes& busy);
 
 }  // namespace shardsim

@@ -28,6 +28,7 @@
 #include "sim/metrics/peak_utilization.h"
 #include "sim/metrics/recorder.h"
 #include "sim/metrics/run_metrics.h"
+#include "sim/metrics/window_metrics.h"
 #include "sim/scenario/challenge_watch.h"
 #include "sim/scenario/demand_meter.h"
 #include "sim/scenario/excess_demand.h"
@@ -39,6 +40,7 @@
 #include "sim/scenario/stopping_rule.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/study_tables.h"
+#include "sim/scenario/window_watch.h"
 
 namespace shardsim {
 
@@ -174,13 +176,15 @@ class ScenarioRun {
     if (challenge_) return simulate_challenge_until_end_of_window();
     constexpr std::int64_t kSlices = 200;
     StoppingRule* rule = options_.stopping_rule;
-    for (Time now = kStart; (rule != nullptr || options_.progress) && now < end_;) {
+    for (Time now = kStart; now < end_;) {
       const Duration slice =
           rule != nullptr ? rule->time_to_next_look(now - kStart) : scenario_.duration / kSlices;
-      now = std::min(end_, now + std::max(slice, Duration{1}));
+      const Time next_look = sampler_ ? kNever : std::min(end_, kStart + window_.next_look());
+      now = std::min({end_, next_look, now + std::max(slice, Duration{1})});
       simulation_.run_until(now);
       if (options_.progress) options_.progress(progress());
-      if (rule != nullptr && rule->stops(progress())) end_ = now;
+      if (now == next_look) window_.observe(progress());
+      if (window_.has_failed_early() || (rule != nullptr && rule->stops(progress()))) end_ = now;
     }
     simulation_.run_until(end_);
   }
@@ -327,7 +331,8 @@ class ScenarioRun {
     input.autoscaling = autoscaler_.scaling_statistics();
     input.network = cluster_.network().counters();
     input.bandwidth = scenario_.cluster.network.bandwidth;
-    input.steady = scenario_.has_steady_state() && !challenge_;
+    // Jobs that wait in a pause count as utilization, which is then no measure of the work.
+    input.steady = scenario_.has_steady_state() && !challenge_ && !scenario_.cluster.node.pauses.on;
     input.has_rate = workload_->closed_loop_clients() == 0;
     input.clients = clients_.counters().since(clients_before_);
     input.system.wants_storage =
@@ -379,6 +384,10 @@ class ScenarioRun {
     if (challenge_) {
       finish_challenge(input.system, metrics);
       add_challenge_to_demand(*challenge_, served_);
+    } else {
+      Measurement seen = window_.measured(input.system);
+      add_window_to_demand(window_.can_judge_growth(), seen, served_);
+      describe_window(seen, metrics);
     }
     result.metrics = metrics.take();
   }
@@ -447,7 +456,8 @@ class ScenarioRun {
   PeakUtilization peak_{recorder_};
   std::unique_ptr<System> system_;
   TeeRequestLog tee_;
-  std::unique_ptr<ChallengeWatch> challenge_;  ///< null without a challenge
+  std::unique_ptr<ChallengeWatch> challenge_;              ///< null without a challenge
+  WindowWatch window_{scenario_, options_.early_failure};  ///< of any other run
   Incidents incidents_;
   Autoscaler autoscaler_;
   Clients clients_;
@@ -462,8 +472,8 @@ namespace {
 
 void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand served,
                    const RunOptions& options) {
-  OverloadedRun run{static_cast<double>(result.events), !result.sampling.empty(),
-                    served.is_throttled};
+  FinishedRun run{static_cast<double>(result.events), static_cast<double>(result.requests),
+                  !result.sampling.empty(), served.is_throttled};
   if (options.progress) {
     run.poll = [&] {
       options.progress({.simulated = scenario.duration,
@@ -510,7 +520,7 @@ RunResult run_lab_study(const Scenario& scenario, const RunOptions& options) {
 
 }  // namespace
 
-std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
+std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario, bool at_peak) {
   const SystemProperties system = scenario.system_properties();
   const WorkloadInput input{
       .seed = scenario.seed,
@@ -521,7 +531,8 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
       .columns = scenario.system_part<WorkloadMapping>().column_names(),
       .challenge_start = scenario.challenge.at,
       .window_start = scenario.challenge.on ? std::optional{scenario.warmup} : std::nullopt,
-      .key_names = scenario.registries().key_names};
+      .key_names = scenario.registries().key_names,
+      .at_peak = at_peak};
   return scenario.system_part<WorkloadMapping>().map_workload(scenario.workload().build(input),
                                                               input);
 }

@@ -45,6 +45,7 @@ struct RunProgress {
   }
 };
 
+struct EarlyFailure;
 class RunObserver;
 struct RareRequests;
 class StoppingRule;
@@ -67,9 +68,10 @@ struct RunOptions {
   bool aged_workload{false};
   const RareRequests* rare_requests{};  ///< internal, for load tests; may be null
   StoppingRule* stopping_rule{};        ///< likewise
-  /// Whether an overloaded run is repeated with ample capacity. If not, its demand is a lower
-  /// bound.
+  /// Whether a run that is overloaded, or whose rate varies, is repeated with ample capacity at its
+  /// peak. If not, its demand is a lower bound.
   bool measures_excess_demand{false};
+  const EarlyFailure* early_failure{};  ///< internal, for the trials of searches; may be null
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
@@ -99,8 +101,9 @@ struct RunResult {
   std::string demand{};
 };
 
-/// Builds the workload of a scenario that simulates a system.
-std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario);
+/// Builds the workload of a scenario that simulates a system. `at_peak` holds a varying rate at its
+/// highest, whatever the config says.
+std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario, bool at_peak = false);
 
 /// The number of seeds for which predicted_load_imbalances() is asked to predict the load
 /// imbalance. All predictions together cost as much as one or two runs.

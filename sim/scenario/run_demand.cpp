@@ -18,6 +18,7 @@
 #include "sim/scenario/excess_demand.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/stored_space.h"
+#include "sim/scenario/time_scales.h"
 
 namespace shardsim {
 
@@ -40,25 +41,27 @@ void cap_at_capacity(Demand& demand) {
   }
 }
 
-/// A machine is overloaded if requests alone saturate it, if it turns jobs away, or if requests
-/// fail while it is saturated. Streaming may saturate it without harm.
-bool has_overloaded_machine(const MetricsInput& input, const Demand& demand) {
+/// Whether requests alone saturate a machine, or fail while one is saturated. Streaming may
+/// saturate it without harm.
+bool has_saturated_machine(const MetricsInput& input, const Demand& demand, bool has_errors) {
   double with_streaming = input.peak.utilization;
   for (const ResourceDescription& r : kResourceKinds) {
     if (!is_capped_by_capacity(r)) continue;
     if (demand.resources[r.kind].without_streaming > kSaturated) return true;
     with_streaming = std::fmax(with_streaming, demand.resources[r.kind].max);
   }
+  return with_streaming > kSaturated && has_errors;
+}
+
+bool turns_jobs_away(const Recorder& recorder) {
   std::uint64_t jobs = 0;
   std::uint64_t turned_away = 0;
-  for (std::uint32_t i = 0; i < input.recorder->node_count(); ++i) {
-    const NodeCounters counters = input.recorder->counters(NodeId{i});
+  for (std::uint32_t i = 0; i < recorder.node_count(); ++i) {
+    const NodeCounters counters = recorder.counters(NodeId{i});
     jobs += counters.jobs;
     turned_away += counters.rejected + counters.shed;
   }
-  const OperationRecord all = merged_operation_record(*input.recorder);
-  return ratio(turned_away, jobs) > kUsualFailures ||
-         (with_streaming > kSaturated && ratio(all.failed(), all.offered) > kUsualFailures);
+  return ratio(turned_away, jobs) > kUsualFailures;
 }
 
 /// What an ample run does not measure stays that of the served one.
@@ -86,6 +89,9 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   DemandWindow window{.length_s = seconds(recorder.measurement_duration()),
                       .nodes = collect_node_loads(recorder, input.bandwidth),
                       .report = input.system};
+  for (std::uint32_t i = 0; i < recorder.node_count(); ++i)
+    window.nodes.busy_s[i] =
+        1e-9 * cpu_demand_ns(recorder.counters(NodeId{i}), scenario.cluster, scenario.cluster);
   for (std::size_t i = 0; i < recorder.operation_count(); ++i) {
     const OperationRecord& record = recorder.operation(OperationId{static_cast<std::uint8_t>(i)});
     window.operations.push_back({recorder.setup().operations[i],
@@ -104,7 +110,11 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   }
   add_space_demand(scenario.cluster, input.system, demand);
   served.is_throttled = is_throttled(input.system);
-  served.is_overloaded = has_overloaded_machine(input, demand);
+  const OperationRecord all = merged_operation_record(recorder);
+  const bool has_errors = ratio(all.failed(), all.offered) > kUsualFailures;
+  const bool turns_away = turns_jobs_away(recorder);
+  served.leaves_work_undone = has_errors || turns_away;
+  served.is_overloaded = turns_away || has_saturated_machine(input, demand, has_errors);
   served.coalesces = std::ranges::any_of(
       input.system.mitigations, [](const MitigationCounters& m) { return m.coalesced > 0; });
   return served;
@@ -123,27 +133,54 @@ void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& serv
     served.is_overloaded = estimate->busiest().peak > kNearlySaturated;
   }
   cap_at_capacity(served.demand);
-  const ChallengeMetrics run = challenge.measured();
-  const std::optional<Saturation>& overload = run.seen.overload;
-  served.is_overloaded = !judge_challenge(run).holds() &&
+  const std::optional<Saturation> overload = challenge.measured().seen.overload;
+  served.is_overloaded = !challenge.holds() &&
                          (served.is_overloaded ||
                           (overload && is_capped_by_capacity(description_of(overload->resource))));
 }
 
-std::string demand_json(const Scenario& scenario, ServedDemand served, const OverloadedRun* run) {
-  Demand& demand = served.demand;
-  if ((served.is_overloaded || served.is_throttled) && served.is_open_loop) {
-    demand.bound = DemandBound::lower;
-    // An autoscaler would see no load on ample machines.
-    const bool can_measure = run != nullptr && !scenario.cluster.autoscaling.on;
-    std::optional<Demand> ample =
-        can_measure ? measure_excess_demand(scenario, *run) : std::nullopt;
-    if (ample) {
-      complete_from_served(*ample, served);
-      if (served.coalesces && ample->bound == DemandBound::none) ample->bound = DemandBound::upper;
-      demand = std::move(*ample);
-    }
+void add_window_to_demand(bool can_judge_growth, Measurement& seen, ServedDemand& served) {
+  if (!served.is_open_loop) seen.overload.reset();  // closed-loop clients saturate any design
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (!can_judge_growth && served.is_open_loop && !seen.overload && is_capped_by_capacity(r) &&
+        served.demand.resources[r.kind].without_streaming > kSaturated)
+      seen.overload = Saturation{.resource = r.kind};
   }
+  served.is_overloaded =
+      (served.is_overloaded && (served.leaves_work_undone || !can_judge_growth)) ||
+      (seen.overload && is_capped_by_capacity(description_of(seen.overload->resource)));
+}
+
+namespace {
+
+bool is_window_at_peak(const VaryingRate& rate, Duration warmup) {
+  return rate.is_held_at_peak || (!rate.steps.empty() && rate.steps.back().at <= warmup &&
+                                  rate.steps.back().rate == rate.peak);
+}
+
+}  // namespace
+
+std::string demand_json(const Scenario& scenario, ServedDemand served, const FinishedRun* run) {
+  Demand& demand = served.demand;
+  const std::optional<VaryingRate> rate = time_scales_of(scenario).rate;
+  bool is_at_peak = rate && is_window_at_peak(*rate, scenario.warmup);
+  // An autoscaler would see no load on ample machines.
+  const bool can_measure = run != nullptr && !scenario.cluster.autoscaling.on;
+  const bool is_capped = (served.is_overloaded || served.is_throttled) && served.is_open_loop;
+  if (is_capped) demand.bound = DemandBound::lower;
+  std::optional<Demand> ample;
+  if (can_measure && (is_capped || (rate && !is_at_peak)))
+    ample = measure_excess_demand(scenario, *run, !is_capped);
+  if (ample) {
+    complete_from_served(*ample, served);
+    if (served.coalesces && ample->bound == DemandBound::none) ample->bound = DemandBound::upper;
+    demand = std::move(*ample);
+    is_at_peak = rate.has_value();
+  }
+  if (is_at_peak)
+    demand.peak_load = {rate->peak.per_second, rate->peak_lasts == Duration::max()
+                                                   ? kInfinite
+                                                   : seconds(rate->peak_lasts)};
   JsonSink sink;
   describe_demand(demand, sink);
   return sink.take();

@@ -55,8 +55,9 @@ std::vector<MemoryUse> startup_memory_uses(const Scenario& scenario, const Workl
   const double clients = workload.closed_loop_clients();
   all.push_back({"/workload/arrivals/clients", readable_count(clients) + " clients",
                  clients * (kBytesPerClient + kBytesPerQueuedRequest)});
+  constexpr double kBytesPerWatchedNode = 1500;  // the looks of the test for growth
   all.push_back({"/cluster/nodes", readable_count(scenario.cluster.nodes) + " nodes",
-                 scenario.cluster.nodes * kBytesPerSimulatedNode});
+                 scenario.cluster.nodes * (kBytesPerSimulatedNode + kBytesPerWatchedNode)});
   return all;
 }
 
@@ -131,8 +132,8 @@ double attempts_per_unserved_request(const Scenario& scenario) {
 std::optional<Pilot> pilot_within_challenge(const Scenario& scenario, const Workload& workload) {
   constexpr double kMaxSkippedRequests = 1e6;
   const Time start = kStart + scenario.challenge.at;
-  if (!scenario.challenge.on || scenario.challenge.name == ChallengeConfig{}.name ||
-      !scenario.events.empty() || workload.closed_loop_clients() > 0 || workload.length() ||
+  if (scenario.challenge.name == ChallengeConfig{}.name || !scenario.events.empty() ||
+      workload.closed_loop_clients() > 0 || workload.length() ||
       workload.expected_until(start) > kMaxSkippedRequests)
     return {};
   const std::unique_ptr<Workload> later = build_scenario_workload(scenario);
@@ -154,8 +155,9 @@ double placement_time_s(const Scenario& scenario, const Pilot& pilot, const Syst
 }  // namespace
 
 FullRunCost full_run_cost(const Scenario& scenario, const Pilot& pilot) {
-  const double unserved = std::max(request_rate_above_capacity(pilot, pilot.servers),
-                                   request_rate_above_capacity(pilot, pilot.routers));
+  const double unserved =
+      std::max(request_rate_above_capacity(pilot, pilot.cpu()),
+               request_rate_above_capacity(pilot, pilot.work[ResourceKind::routers]));
   const double each =
       (pilot.rate - unserved) * pilot.events_of_request +
       unserved * attempts_per_unserved_request(scenario) * kEventsPerUnservedAttempt;
@@ -211,14 +213,16 @@ RunEstimate estimate_with_shared_pilot(const Scenario& scenario, Workload& workl
       simulated_fraction_of_full_run(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;
   r.requests *= simulated;
-  const double unsent = request_rate_above_capacity(t, t.interfaces);
+  const double unsent = request_rate_above_capacity(
+      t, std::ranges::min(t.work[ResourceKind::outbound], t.work[ResourceKind::inbound], {},
+                          &NodeWork::max_throughput));
   // A third of a request's events are these messages; the rest are the jobs and the replies.
   const double messages =
       unsent * run_s * attempts_per_unserved_request(scenario) * t.events_of_request / 3;
   // Network interfaces reject nothing, so even an overloaded cluster sends all these messages.
   r.events = std::max(r.events, messages * simulated);
-  if (const double excess = request_rate_above_capacity(t, t.servers);
-      excess > request_rate_above_capacity(t, t.routers)) {
+  if (const double excess = request_rate_above_capacity(t, t.cpu());
+      excess > request_rate_above_capacity(t, t.work[ResourceKind::routers])) {
     const double started =
         std::min(t.rate, kStartedOverFinishedRequests * (t.rate - excess)) * run_s;
     r.events = std::max(r.events, started * t.events_of_request * simulated);
@@ -247,7 +251,7 @@ RunEstimate estimate_with_shared_pilot(const Scenario& scenario, Workload& workl
       std::min(run_s, seconds(scenario.clients.timeout) * (scenario.clients.retries + 1.0));
   // Node queues are bounded; the queues of network interfaces are not.
   const double waiting =
-      std::min(request_rate_above_capacity(t, t.servers) * max_wait_s,
+      std::min(request_rate_above_capacity(t, t.cpu()) * max_wait_s,
                double{1} * scenario.cluster.nodes * scenario.cluster.node.queue) +
       unsent * max_wait_s;
   r.memory.push_back(

@@ -301,9 +301,10 @@ SamplePlan plan_sample_per_interval(const Scenario& scenario, const Workload& wo
 }  // namespace
 
 double sampling_threshold(const Scenario& scenario) {
-  if (scenario.challenge.on) return HUGE_VAL;
-  if (scenario.sample_above && scenario.detail == Fields::kAuto) return *scenario.sample_above;
-  return scenario.simulation_event_budget();
+  const double budget = scenario.simulation_event_budget();
+  const bool has_lower_threshold =
+      scenario.sample_above && scenario.detail == Fields::kAuto && std::isfinite(budget);
+  return has_lower_threshold ? *scenario.sample_above : budget;
 }
 
 Duration end_of_events(const Scenario& scenario) {

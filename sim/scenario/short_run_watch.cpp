@@ -23,8 +23,10 @@ bool is_of_latency_or_errors(const MeasuredBound& bound) {
   return bound.metric.find("/latency_us/") != std::string::npos;
 }
 
-bool is_far_from_bounds(const Observations& seen) {
-  return seen.error_rate == 0 && std::ranges::all_of(seen.bounds, [](const MeasuredBound& bound) {
+bool holds_by_far(const ChallengeMetrics& run) {
+  const Judgment verdict = judge(run.seen, run.goal);
+  return verdict.holds() && run.seen.error_rate == 0 &&
+         std::ranges::all_of(verdict.bounds, [](const MeasuredBound& bound) {
            return is_of_latency_or_errors(bound) && bound.usage() <= kMaxUsageWithoutInterval;
          });
 }
@@ -47,6 +49,7 @@ BlindSpots blind_spots_of(const Scenario& scenario) {
                            system.has_planner || scenario.cluster.network.loss > 0 ||
                            settles_in > scenario.duration - scenario.warmup,
           .may_need_less = has_burst || has_election || scales_itself ||
+                           scenario.cluster.node.pauses.on ||
                            scenario.system_part<ReadGuarantees>().may_cache_reads(),
           .may_spread = scales.adapts_in > Duration{0} || system.has_planner,
           .settles_in = settles_in};
@@ -144,20 +147,18 @@ void ShortRunWatch::limit_to_certain(ChallengeMetrics& run, double quota_usage) 
     run.peak_utilization = std::min(estimate_->busiest().peak, 1.0);
     run.peak_resource = description_of(estimate_->busiest_kind()).name;
   }
-  if (run.short_run->max < kNearlySaturated && is_far_from_bounds(run.seen) &&
-      failed_checks(run.seen).empty())
-    return;
-  Observations certain{.moved = run.seen.moved,
-                       .ideal_moved = run.seen.ideal_moved,
-                       .moved_without_large_keys = run.seen.moved_without_large_keys,
-                       .limits = std::move(run.seen.limits),
-                       .refused = run.seen.refused};
+  if (run.short_run->max < kNearlySaturated && holds_by_far(run)) return;
+  Measurement certain{.moved = run.seen.moved,
+                      .ideal_moved = run.seen.ideal_moved,
+                      .moved_without_large_keys = run.seen.moved_without_large_keys,
+                      .limits = std::move(run.seen.limits),
+                      .refused = run.seen.refused};
   std::erase_if(certain.limits, [](const LimitUse& use) { return use.kind().space.empty(); });
   if (is_overloaded_) {
     const bool is_of_core = estimate_->busiest_kind() == ResourceKind::core;
     certain.overload = Saturation{.resource = is_of_core ? ResourceKind::core : ResourceKind::cpu};
   }
-  certain.is_undecided = failed_checks(certain).empty();
+  certain.is_undecided = true;  // unless one of these fails
   run.seen = std::move(certain);
 }
 

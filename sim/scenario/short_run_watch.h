@@ -13,7 +13,7 @@ namespace shardsim {
 /// What a run that starts inside its challenge cannot see, from the declared time scales.
 struct BlindSpots {
   bool may_need_more{};  ///< some work or harm has not begun, such as a pause or a failover
-  bool may_need_less{};  ///< caches are cold, or a single burst fills the whole run
+  bool may_need_less{};  ///< caches are cold, or a single burst or pause fills the whole run
   bool may_spread{};     ///< the design has yet to spread its hot keys
   /// The time after which work that waits for a batch has reached its steady state.
   Duration settles_in{};
@@ -34,7 +34,7 @@ class ShortRunWatch {
   /// Whether the design holds unless the window's open requests fail or are slow.
   bool may_hold() const;
   const std::optional<DemandEstimate>& estimate() const { return estimate_; }
-  /// Drops the failures that a full run might not have, and sets Observations::is_undecided unless
+  /// Drops the failures that a full run might not have, and sets Measurement::is_undecided unless
   /// the design certainly holds or fails. `quota_usage` is that of the most used quota.
   void limit_to_certain(ChallengeMetrics& run, double quota_usage) const;
 

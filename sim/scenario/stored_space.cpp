@@ -201,7 +201,7 @@ std::vector<Problem> space_warnings(const Scenario& scenario) {
   }
   if (const auto small = small_disk_warning(scenario.cluster, report)) warnings.push_back(*small);
   for (const LimitUse& use : space_usage(scenario.cluster, report)) {
-    for (const FailedCheck& failed : failed_checks({.limits = {use}})) {
+    for (const FailedCheck& failed : judge({.limits = {use}}, {}).failed) {
       warnings.push_back({Problem::Kind::warning, fmt::format("/cluster/node/{}", use.kind().space),
                           failed.reason,
                           "`shardsim capacity --fewest-nodes` finds a cluster that holds the data",

@@ -15,6 +15,9 @@ TimeScales time_scales_of(const Scenario& scenario);
 /// Whether the workload has an operation that takes seconds, such as a scan of all data.
 bool sends_batch_work(const Scenario& scenario);
 
+/// The shortest peak that fails a design by its demand, where no challenge states a window.
+inline constexpr Duration kMinJudgedPeak{1'000'000'000};
+
 /// Whether a measurement of this length should hold the rate at its peak. Queues can absorb a
 /// shorter peak, and an autoscaler must see the rate rise.
 bool is_judged_at_peak(const Scenario& scenario, const VaryingRate& rate, Duration window);

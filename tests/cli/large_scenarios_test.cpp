@@ -16,7 +16,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/result_folder.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/max_rate.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "sim/config/quantities.h"
-#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/cli/options.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/config/shorthands.h"
 #include "tests/cli/config_commands.h"

@@ -383,12 +383,13 @@ TEST(RankedRun, MaxThroughputIncludesTheEventsOnlyIfItIsNamed) {
   const Spoken by_p99 = say({"run", "c.json", "-o", "by_p99", "--rank-by", "p99", "-q"});
   EXPECT_TRUE(limit("by_p99").is_null());
   EXPECT_NE(by_p99.out.find("shardsim capacity c.json"), std::string::npos) << by_p99.out;
-  EXPECT_NE(plain.out.find("jump has lower data moved"), std::string::npos) << plain.out;
+  EXPECT_NE(read_entire_file("plain/points.csv").find("migration fails"), std::string::npos);
 
   ASSERT_EQ(say({"run", "c.json", "-o", "named", "--rank-by", "max_throughput", "-q"}).status, 0);
   const Capacities searched =
       capacities(load_config("c.json", {}, built_in()), {.seeds = 2, .explain = false});
-  EXPECT_NEAR(limit("named").get<double>() / searched.points[0].limit.value, 1, 0.1);
+  EXPECT_NEAR(limit("named").get<double>() / searched.points[0].limit_of_other_checks, 1, 0.1)
+      << "modulo moves too much at any rate";
 }
 
 TEST(RankedRun, SettingThatChangesOnlyPerPartitionMetricsHasNoEffect) {

@@ -126,7 +126,7 @@ TEST_F(ScorecardCommand, RunsEachNeededCellOnceAndAgreesInAllFormats) {
   EXPECT_TRUE(has_printed(said, "✗ moves 8"));
   EXPECT_EQ(
       files_in("results/c"),
-      (std::set<std::string>{"000_slow_normal.json", "002_modulo_normal.json",
+      (std::set<std::string>{".shardsim-trials", "000_slow_normal.json", "002_modulo_normal.json",
                              "003_modulo_join.json", "004_jump_normal.json", "005_jump_join.json",
                              "index.csv", "points.csv", "summary.json"}));
   EXPECT_FALSE(nlohmann::json::parse(read_entire_file("results/c/004_jump_normal.json"))

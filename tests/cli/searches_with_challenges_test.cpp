@@ -76,7 +76,6 @@ TEST_F(SearchWithChallenges, SloOfTheCommandLineBoundsTheSelectedChallenge) {
 }
 
 TEST_F(SearchWithChallenges, CommandsRefuseWhatTheyCannotAnswer) {
-  expect_text(say({"capacity", "c.json", "--spare=1"}).err, "challenges define its failures");
   expect_text(say({"capacity", "c.json", "--tolerance=20"}).err, "from 1% to 100%");
   expect_text(say({"advise", "c.json"}).err, "add --challenge");
   expect_text(say({"breakeven", "c.json", "--over=nodes=8..9"}).err, "add --challenge");

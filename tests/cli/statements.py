@@ -37,14 +37,15 @@ COMMANDS = [
     ("run one.json --out one_result.json", FORMATS, {"choice"}),
     ("run two.json --set replications=2 --out run", FORMATS, set()),
     ("sweep two.json --out sweep", FORMATS, set()),
-    ("capacity two.json --seeds 2 --rate 100/s --out capacity.json", FORMATS, set()),
+    ("capacity two.json --seeds 2 --rate 100/s --out capacity.json", FORMATS, {"choice"}),
     ("breakeven two.json --seeds 2 --over cluster.nodes=3..4 --out breakeven.json", FORMATS, set()),
     ("advise two.json --seeds 2 --budget 3k --slo p99<1s", FORMATS, set()),
     ("why two.json --out why.json", [f for f in FORMATS if f != "--verbose"], {"choice"}),
     ("compare run sweep", FORMATS, {"choice"}),
     ("check two.json", ["", "--json"], {"choice", "harm", "broken limit"}),
-    *[(f"report {path} --data data.json", [""], set()) for path in ("sweep", "capacity.json", "breakeven.json")],
-    *[(f"report {path} --data data.json", [""], {"choice"}) for path in ("one_result.json", "why.json")],
+    *[(f"report {path} --data data.json", [""], set()) for path in ("sweep", "breakeven.json")],
+    *[(f"report {path} --data data.json", [""], {"choice"})
+      for path in ("one_result.json", "why.json", "capacity.json")],
 ]
 
 
@@ -56,7 +57,7 @@ def statements_omitted_by(form):
 
 def output_of(binary, folder, command, form):
     done = subprocess.run([binary, *command.split(), *form.split()], cwd=folder, capture_output=True, text=True)
-    assert done.returncode == 0, (command, form, done.stderr)
+    assert done.returncode == (3 if command.startswith("capacity") else 0), (command, form, done.stderr)
     if command.startswith("report"):
         return (folder / "data.json").read_text()
     if form != "--json":

@@ -269,7 +269,7 @@ TEST(Sweep, LaterSeedsKeepAnEstimateOfMaxThroughputJustBelowTheRate) {
                                           {.folder = "out"});
   ASSERT_EQ(sweep.runs.size(), 4U);
   ASSERT_NE(sweep.runs[3].throughput, nullptr);
-  EXPECT_NEAR(sweep.runs[3].throughput->rate, 1000, 10);
+  EXPECT_NEAR(sweep.runs[3].throughput->rate, 970, 10);
 }
 
 // The 97.5% quantile of Student's t for three runs (2 degrees of freedom) is 4.303.

@@ -121,16 +121,15 @@ class Limits(CommandTest):
                              nodes=6, cores=cores)["rate_per_s"]["value"] for cores in (4, 16)}
         self.assertEqual(len(rates), 1)
 
-    def test_max_throughput_without_challenges_names_the_rate_that_fills_the_disks(self):
+    def test_max_throughput_without_challenges_is_the_rate_that_fills_the_disks(self):
         """Each node stores all points. 1,000 a second, compressed to 10 B, fill 10 GB in a million seconds."""
         config = {"system": "time_series", "cluster": {"nodes": 3, "node": {"cores": 1, "disk": "10GB"}},
                   "time_series": {"devices": "5k", "interval": "10s", "retention": "1000000s",
                                   "partition_by": "device"},
                   "workload": {"mix": {"write": 1}, "value_size": "100B", "history": {"follows_skew": True}}}
         design = self.design(config, "--seeds=2", "-q")
-        self.assertGreater(design["rate_per_s"]["value"], 2000)
-        self.assertTrue(950 <= design["rate_within_space_per_s"] <= 1000, design["rate_within_space_per_s"])
-        self.assertNotIn("rate_within_space_per_s", self.design(config, "--seeds=2", "-q", disk="10TB"))
+        self.assertTrue(950 <= design["rate_per_s"]["value"] <= 1000, design["rate_per_s"])
+        self.assertGreater(self.design(config, "--seeds=2", "-q", disk="10TB")["rate_per_s"]["value"], 2000)
 
     def test_default_shard_count_follows_the_size(self):
         """100 TB on disks of 1 TB need 125 nodes with 20% headroom, and 40 TB need 50."""

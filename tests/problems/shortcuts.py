@@ -94,8 +94,12 @@ class Shortcuts(CommandTest):
                             "--challenge=popular tag", *options, status=3)
             self.assertLessEqual(max(trial["nodes"] for trial in json.loads(text)["strategies"][0]["trials"]), 240)
 
-    def test_quick_capacity_needs_a_load_to_size_for(self):
-        self.assertIn("--fewest-nodes", self.say("capacity", PROBLEM, "--quick", status=2))
+    def test_quick_max_throughput_is_within_two_steps_of_the_full_one(self):
+        full, quick = ([design["rate_per_s"]["value"] for design in
+                        json.loads(self.say("capacity", PROBLEM, "--json", *options))["strategies"]]
+                       for options in ([], ["--quick"]))
+        for exact, estimate in zip(full, quick, strict=True):
+            self.assertAlmostEqual(estimate / exact, 1, delta=0.11)
 
     def test_cell_that_a_swept_strength_does_not_change_is_simulated_once(self):
         cells = [card["designs"][0]["cells"] for card in self.cards(PROBLEM, "--over=hot=50%,200%")]

@@ -13,8 +13,7 @@ node, full disks, or none. It then checks one law; 48 consecutive seeds cross th
   checked     `check` warns of an overload if and only if the run has one
   advised     the cluster that `advise` proposes holds, and more nodes do not help beyond the growth limit
 
-A seed always gives the same result, so nothing fails by chance. A violation prints its seed and config. The seeds
-after --violated are known to violate their law; the test fails if one of them obeys it.
+A seed always gives the same result, so nothing fails by chance. A violation prints its seed and config.
 
     tests/random/agreement.py BINARY --seeds $(seq 0 95)
 """
@@ -37,11 +36,11 @@ FEATURES = {
     "bursts": {"workload.arrivals.process": "on_off", "workload.arrivals.on": "8s", "workload.arrivals.off": "4s",
                "workload.arrivals.off_ratio": 0.3},
     "lost messages": {"cluster.network.loss": 0.002},
-    "lost node": {"events": [{"at": "0s", "crash": [0]}]},
+    "lost node": {"events": [{"at": "0s", "crash": [0]}], "warmup": "2s"},  # requests may fail until it is detected
     "full disks": {"disk": "1kB"},
 }
-# A long run sees the peak of a cycle and two bursts. Requests may fail until a lost node is detected.
-LONG_RUNS = {"cycle": {"workload.at_peak": True}, "bursts": {"duration": "24s"}, "lost node": {"warmup": "2s"}}
+# A long run sees the peak of a cycle and two bursts.
+LONG_RUNS = {"cycle": {"workload.at_peak": True}, "bursts": {"duration": "24s"}}
 MAX_ERROR_RATE = 0.001
 SATURATED = 0.97  # a node this busy has no capacity left, even if its queue takes longer than the run to overflow
 # Two searches each end within 5% of the limit. Two windows of thousands of requests differ by a few percent.
@@ -101,17 +100,18 @@ class Case:
         return self.limit("nodes", f"--rate={self.rate_at(1)}", **changes)
 
     def long_run(self, **changes):
-        """Whether the run holds, and its highest utilization. It uses no verdict or demand of the product."""
+        """The run's error rate and highest utilization. It uses no verdict or demand of the product."""
         result = self.run(**{"duration": "12s", "detail": "all"} | LONG_RUNS.get(self.feature, {}) | changes)
         errors = result["metrics"]["requests"]["latency_us"]["never_fraction"]
-        return errors <= MAX_ERROR_RATE and self.feature != "full disks", result["metrics"]["hotspot"]["node"]["max"]
+        return 1 if self.feature == "full disks" else errors, result["metrics"]["hotspot"]["node"]["max"]
 
     def holds(self, **changes):
-        return self.long_run(**changes)[0]
+        return self.long_run(**changes)[0] <= MAX_ERROR_RATE
 
     def has_spare_capacity(self, **changes):
-        holds, utilization = self.long_run(**changes)
-        return holds and utilization < SATURATED
+        """A run with over half of the allowed errors is at its limit: another window of it may have too many."""
+        errors, utilization = self.long_run(**changes)
+        return errors <= MAX_ERROR_RATE / 2 and utilization < SATURATED
 
     def __str__(self):
         return f"{self.system}, {json.dumps(self.settings)}"
@@ -123,9 +123,10 @@ def differ(a, b):
 
 def same_run(case):
     rate = case.rate_at(case.rng.choice([0.3, 0.7, 1.5]))
-    plain, design = case.run(rate=rate, duration="12s"), case.design(rate=rate)
-    assessed = plain["assessment"]["designs"][0]
-    holds = not assessed["harms"] and not assessed["broken_limits"] and plain["demand"]["peak"] <= 1
+    # Both measure the same requests, since a few heavy ones can decide the demand of a second.
+    plain = case.run(rate=rate, warmup="2s", duration="12s")
+    design = case.design(rate=rate, warmup="2s", challenge={"adapt": "0s", "window": "10s"})
+    holds = plain["assessment"]["designs"][0]["holds"]
     if holds != design["holds"]:
         yield f"at {rate}/s, holds is {holds} without a challenge and {design['holds']} with one"
     if differ(plain["demand"]["peak"], design["cells"][0]["demand"]):
@@ -217,17 +218,16 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("binary", type=lambda path: pathlib.Path(path).resolve())
     parser.add_argument("--seeds", type=int, nargs="+", default=[])
-    parser.add_argument("--violated", type=int, nargs="+", default=[])
     parser.add_argument("--jobs", type=int, default=1)
     options = parser.parse_args()
-    seeds, unexpected = options.seeds + options.violated, []
+    seeds, violated = options.seeds, []
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         for seed, (obeys, line) in zip(seeds, pool.map(lambda seed: check(options.binary, seed), seeds)):
             print(line, flush=True)
-            if obeys == (seed in options.violated):
-                unexpected.append(seed)
-    print(f"{len(unexpected)} of {len(seeds)} seeds have an unexpected outcome: {unexpected}")
-    return 1 if unexpected else 0
+            if not obeys:
+                violated.append(seed)
+    print(f"{len(violated)} of {len(seeds)} seeds violate their law: {violated}")
+    return 1 if violated else 0
 
 
 if __name__ == "__main__":

@@ -124,11 +124,12 @@ def order(case):
 def no_effect(case):
     case.config["events"] = []
     plain = case.sweep(case.designs)
-    late_join = [{"at": "1999999999ns", "add_nodes": 1}]
+    late_event = [{"at": "1999999999ns", "slow": [0], "factor": 2}]
     idle_limit = [{**design, "/store/limits/key_rate_limit": "1000M/s"} for design in case.designs]
-    variants = [("a late join", case.designs, {"events": late_join}), ("a limit that no key reaches", idle_limit, {})]
+    variants = [("a late event", case.designs, {"events": late_event}), ("a limit that no key reaches", idle_limit, {})]
     if case.searches:
-        variants.append(("a late join in the search", case.designs, {"events": late_join, "show": ["max_throughput"]}))
+        variants.append(("a late event in the search", case.designs,
+                         {"events": late_event, "show": ["max_throughput"]}))
     what, designs, changes = case.random.choice(variants)
     changed = case.sweep(designs, **changes)
     assert_equal(f"metric with {what}", changed["metric"], plain["metric"])

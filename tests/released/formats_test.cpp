@@ -83,6 +83,8 @@ TEST_F(StoredFormat, MigrationKeepsEveryNumberOfEveryRelease) {
       std::string pointer = stored_pointer;
       if (const std::size_t at = pointer.find("target_utilisation"); at != std::string::npos)
         pointer.replace(at, 18, "target_utilization");
+      if (before.contains("/strategies/0/name") && pointer.ends_with("/headroom"))
+        pointer.replace(pointer.rfind('/'), std::string::npos, "/load_margin");
       EXPECT_EQ(after.value(pointer, nlohmann::json{}), value) << file << pointer;
     }
   }

@@ -63,7 +63,7 @@ def differences(binary, system):
     assert released, system
     for product, before in released.items():
         now = files_of(binary, system, product)
-        for name in sorted(before.keys() ^ now.keys()):
+        for name in sorted((before.keys() ^ now.keys()) - {".shardsim-trials"}):
             yield f"{system} on {product}: {name} is {'new' if name in now else 'gone'}"
         for name in before.keys() & now.keys():
             old, new = before[name].split(","), now[name].split(",")

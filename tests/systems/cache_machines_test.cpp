@@ -11,7 +11,7 @@
 
 #include "sim/metrics/run_metrics.h"
 #include "sim/tools/diagnosis/bottleneck.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/searched_design.h"
 #include "sim/tools/values/metric_values.h"
 #include "tests/systems/contention/run_metrics_of.h"
 
@@ -219,7 +219,8 @@ TEST(CacheFilling, ATrialHasTheSteadyStateOfItsOwnRateAfterItsRamp) {
       {.set = {"workload.keys.count=10000", "store.mitigations.0.ttl=10s"}, .seed = {}},
       built_in());
   const std::vector<RateStep> ramp{{.rate = Rate{100}}, {1s, Rate{3000}}};
-  const Scenario trial = LoadProbe{config, 0}.scenario(3000, 3, 0, ramp);
+  const Scenario trial =
+      SearchedDesign{config, 0}.scenario({.rate = 3000}, config.points[0].config, ramp);
   // Each key has one read per TTL and cache.
   EXPECT_NEAR(MetricValues{RunMetrics{run_scenario(trial).metrics}}[kCacheHitRatio], 0.5, 0.045);
 }

@@ -51,18 +51,31 @@ constexpr const char* kJoin = R"("events": [{ "add_nodes": "25%" }])";
 constexpr const char* kSlowMigration = R"("store": { "rebalance": { "throttle": "1KB" } })";
 
 TEST(ChallengeVerdict, LimitsAreInclusiveAndTheWorstFailureNamesTheCell) {
-  ChallengeMetrics run{.peak_utilization = 0.34,
-                       .seen = {.error_rate = 0.001, .moved = 0.2, .ideal_moved = 0.1}};
-  EXPECT_EQ(judge_challenge(run).cell, "34%");
-  run.seen.moved = 0;
-  EXPECT_TRUE(judge_challenge(run).holds());
-  run.seen.moved = 0.21;
-  EXPECT_EQ(judge_challenge(run).cell, "moves 21%");
-  run.seen.error_rate = 0.002;
-  EXPECT_EQ(judge_challenge(run).cell, "0.2% errors");
-  EXPECT_EQ(judge_challenge(run).reason,
-            "0.2% of the requests fail, and 21% of the data moves, more than twice the ideal 10%");
-  EXPECT_EQ(judge_challenge({.seen = {.has_requests = false}}).failure, DesignCheck::no_requests);
+  Measurement seen{.error_rate = 0.001, .moved = 0.2, .ideal_moved = 0.1};
+  EXPECT_TRUE(judge(seen, {}).holds());
+  seen.moved = 0;
+  EXPECT_TRUE(judge(seen, {}).holds());
+  seen.moved = 0.21;
+  EXPECT_EQ(judge(seen, {}).failed.at(0).check, DesignCheck::data_moved);
+  seen.error_rate = 0.002;
+  const Judgment both = judge(seen, {});
+  ASSERT_EQ(both.failed.size(), 2U);
+  EXPECT_EQ(both.failed[0].check, DesignCheck::errors);
+  EXPECT_EQ(both.failed[1].check, DesignCheck::data_moved);
+  EXPECT_EQ(judge({.has_requests = false}, {}).failed.at(0).check, DesignCheck::no_requests);
+}
+
+TEST(ChallengeVerdict, UnmeasuredBoundIsUndecidedUnlessTheRunLacksItsWork) {
+  const std::string p99 = "/metrics/ops/get/latency_us/p99";
+  const Goal goal{{{.metric = p99, .is_upper = true, .limit = 100}}};
+  EXPECT_TRUE(judge({.metrics = {{p99, 100}}}, goal).holds());
+  EXPECT_EQ(judge({.metrics = {{p99, 101}}}, goal).failed.at(0).check, DesignCheck::bound);
+  EXPECT_EQ(judge({}, goal).failed.at(0).check, DesignCheck::undecided);
+  EXPECT_TRUE(judge({.metrics = {{"/metrics/ops/get/offered", 0}}}, goal).holds());
+  EXPECT_TRUE(judge({}, {{{.metric = "/metrics/lag", .is_of_optional_work = true}}}).holds());
+  EXPECT_EQ(judge({.error_rate = 0.002, .metrics = {{p99, 1}}}, goal).failed.at(0).check,
+            DesignCheck::errors)
+      << "a bound on latency does not replace that on errors";
 }
 
 // Each zone has one replica, so its two nodes share 1,000 writes/s at 500 us until one has left.
@@ -91,11 +104,10 @@ TEST(ChallengeRun, MeasuresTheWindowWhateverTheDuration) {
 }
 
 TEST(ChallengeVerdict, RareOperationThatMostlyFailsCountsButOneStrayFailureDoesNot) {
-  ChallengeMetrics run{
-      .seen = {.error_rate = 1e-4, .operations = {{"write", 1e5, 0}, {"across", 10, 1}}}};
-  EXPECT_TRUE(judge_challenge(run).holds());
-  run.seen.operations[1].errors = 9;
-  EXPECT_EQ(judge_challenge(run).reason, "9 of the 10 across requests fail");
+  Measurement seen{.error_rate = 1e-4, .operations = {{"write", 1e5, 0}, {"across", 10, 1}}};
+  EXPECT_TRUE(judge(seen, {}).holds());
+  seen.operations[1].errors = 9;
+  EXPECT_EQ(judge(seen, {}).failed.at(0).operation, "across");
 }
 
 // The node is down for 4 of the window's 400 ms.
@@ -117,7 +129,7 @@ TEST(ChallengeRun, FullQueuesOfTheWholeClusterEndTheRun) {
 }
 
 TEST(ChallengeVerdict, AnyRefusedCallFails) {
-  EXPECT_EQ(judge_challenge({.seen = {.refused = 1e-4}}).failure, DesignCheck::refused);
+  EXPECT_EQ(judge({.refused = 1e-4}, {}).failed.at(0).check, DesignCheck::refused);
 }
 
 TEST(ChallengeRun, BrokenLimitFailsInTheRunsOwnVerdict) {

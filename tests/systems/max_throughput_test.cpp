@@ -9,7 +9,7 @@
 
 #include "sim/records/whole_file.h"
 #include "sim/tools/capacity/capacity.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/max_rate.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 #include "tests/systems/system_run.h"
@@ -51,17 +51,16 @@ TEST(Carried, MaxThroughputIsLimitedByMostLoadedNode) {
   }
   for (const char* rate : {"5/s", "50/s", "900/s", "3k/s"}) {
     EXPECT_TRUE(std::isnan(run_of(one_node(at_rate(rate)))[kMaxThroughput])) << rate;
-    EXPECT_NEAR(max_throughput_of(one_node(at_rate(rate))), 1000, 3) << rate;
+    EXPECT_NEAR(max_throughput_of(one_node(at_rate(rate))), 970, 3) << rate;
   }
 }
 
-// The node is down for half of the run; only its throughput in the other half counts. The search
-// tolerates two more percentage points of errors, which the node reaches at 1000 / 0.96 ops/s.
-TEST(Carried, MaxThroughputExcludesNodeDowntime) {
+// The node is down for half of the run, so half of the requests fail at any rate.
+TEST(Carried, NoRateHoldsIfEventsCauseErrorsAtAnyRate) {
   const std::string crash = R"(, "events": [ { "at": "1s", "crash": [0], "for": "20s" } ])";
   const std::string config = one_node(at_rate("500/s"), crash);
   EXPECT_TRUE(std::isnan(run_of(config)[kMaxThroughput])) << "not extrapolated with events";
-  EXPECT_NEAR(max_throughput_of(config), 1000, 42);
+  EXPECT_TRUE(std::isnan(max_throughput_of(config)));
 }
 
 TEST(Carried, MaxThroughputOfTraceIsFoundByVaryingSpeed) {
@@ -74,7 +73,7 @@ TEST(Carried, MaxThroughputOfTraceIsFoundByVaryingSpeed) {
     const std::string trace = fmt::format(
         R"("trace": {{ "file": "t.csv", "speed": {}, "columns": {{ "time": "time", "key": "key" }} }})",
         speed);
-    EXPECT_NEAR(max_throughput_of(one_node(trace)), 1000, 10) << speed;
+    EXPECT_NEAR(max_throughput_of(one_node(trace)), 970, 10) << speed;
   }
 }
 
@@ -125,8 +124,8 @@ TEST(Carried, DemandOfInsertsDoesNotDependOnTheConfiguredDuration) {
                          "mix": {{ "get": 0.5, "upload": 0.5 }} }} }})",
                     duration),
         "c.json", {}, built_in());
-    const LoadProbe probe{file, 0};
-    return probe.demand(probe.nodes(), 0, nullptr).bound();
+    const SearchedDesign design{file, 0};
+    return design.demand(0, 0, nullptr).bound();
   };
   EXPECT_NEAR(bound_with("20ms") / bound_with("60s"), 1, 0.12);
 }
@@ -140,11 +139,11 @@ TEST(CarriedSlow, BoundOfALargeEvenClusterIsConfirmedByShortRuns) {
           "store": { "placement": { "strategy": "modulo" }, "replication": { "replicas": 1 } },
           "workload": { "keys": { "count": "1G", "distribution": "uniform" }, "mix": { "get": 1 } } })",
       "c.json", {}, built_in());
-  const LoadProbe probe{file, 0};
-  const MeasuredThroughput measured = measure_max_throughput(probe, 0);
+  const SearchedDesign design{file, 0};
+  const MeasuredThroughput measured = measure_max_throughput(design, 0);
   EXPECT_EQ(measured.basis, MeasuredThroughput::Basis::confirmed);
-  EXPECT_GT(measured.rate, 0.93e6);
-  EXPECT_LT(measured.rate, 1.01e6);
+  EXPECT_GT(measured.rate, 0.93e6 * kJustBelowBound);
+  EXPECT_LT(measured.rate, 1.01e6 * kJustBelowBound);
 }
 
 // A cold start would cause errors for a while, which must not end a trial. The reference result has
@@ -167,10 +166,9 @@ TEST(CarriedSlow, QueuesThatGrowDuringAColdStartDoNotFailATrial) {
       "workload": {"arrivals": {"rate": "1k/s"}, "keys": {"count": "3k", "distribution": {"zipf": 1.2}},
                    "mix": {"event": 0.98, "range": 0.02}, "value_size": "200B"}})",
                        "c.json", {}, built_in());
-  const LoadProbe probe{file, 0};
-  ASSERT_EQ(probe.nodes(), 200U);
-  LoadTest test{.probe = &probe, .precision = kCoarsePrecision};
-  EXPECT_EQ(test.run(24'590, 200, probe.rough_demand(), {}).failure, "");
+  const SearchedDesign design{file, 0};
+  ASSERT_EQ(design.nodes(), 200U);
+  EXPECT_EQ(DesignTrials(design, {}).run({.rate = 24'590}, {.may_be_short = true}).failure, "");
 }
 
 TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
@@ -180,11 +178,12 @@ TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
     ConfigFile config = load_config(kSourceDir + std::string{name}, shorter, built_in());
     config.points.resize(1);
     config.replications = 1;
-    const LoadProbe probe{config, 0};
-    const double extrapolated =
-        probe.run(probe.bound(probe.rough_demand()) / 2).metrics[kMaxThroughput];
+    const SearchedDesign design{config, 0};
+    const double extrapolated = (*DesignTrials{
+        design, {}}.run({.rate = design.bound(design.rough_demand()) / 2}, {.counts_errors = true})
+                                      .metrics)[kMaxThroughput];
     const double limit =
-        capacities(config, {.seeds = 1, .explain = false}).points.at(0).limit.value;
+        capacities(config, {.ranking_seeds = 1, .explain = false}).points.at(0).limit.value;
     EXPECT_NEAR(extrapolated, limit, 0.1 * limit) << name;
   }
 }

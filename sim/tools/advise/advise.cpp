@@ -11,9 +11,9 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/advise/candidate_changes.h"
 #include "sim/tools/advise/change_trials.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/scorecard/runs/cell_config.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -267,9 +267,8 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   advice.objective = options.objective;
   if (config.first->challenge.on) {
     std::vector<Problem> ignored;  // the config is valid
-    const Observations unmeasured{.bounds = read_challenge_bounds(*config.first, ignored)};
-    advice.objective.push_back(
-        {.metric = kChallengeErrors, .at_most = unmeasured.allowed_error_rate()});
+    const Goal goal{read_challenge_bounds(*config.first, ignored)};
+    advice.objective.push_back({.metric = kChallengeErrors, .at_most = goal.allowed_error_rate()});
     advice.objective.push_back({.metric = kPeakDemand, .at_most = 1 - config.notes.headroom});
   }
   advice.carries = advice.objective.empty();
@@ -283,8 +282,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   std::optional<RunMetrics> metrics;
   const auto run_first = [&](RunOptions run) {
     run.chance = std::ranges::any_of(names, is_random_baseline_metric);
-    run.measures_excess_demand =
-        advice.goal == AdviceGoal::utilization || std::ranges::any_of(names, is_demand_metric);
+    run.measures_excess_demand = true;  // it says how many nodes to try
     const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
     RunRecord record{
         .seed = config.points.front().seed,

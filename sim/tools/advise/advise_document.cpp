@@ -12,10 +12,10 @@
 #include "sim/tools/advise/advise.h"
 #include "sim/tools/advise/candidate_changes.h"
 #include "sim/tools/assessment/assessment_output.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/extended_files.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
-#include "sim/tools/scorecard/runs/cell_config.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/summary/ranking_summary.h"
 

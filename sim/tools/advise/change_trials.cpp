@@ -6,11 +6,13 @@
 #include <algorithm>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/search/design_throughput.h"
 #include "sim/tools/search/event_limit.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/summary/harm_lines.h"
+#include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {
@@ -21,18 +23,32 @@ namespace {
 constexpr const char* kSloUsageMetric = "limits_used";
 /// Factor on the SLO usage of a trial that is ruled out; above the usage of any other trial.
 constexpr double kRuledOutPenalty = 1e9;
-/// The lowest usage of a run that fails its challenge. One such seed in ten fails the mean.
+/// The lowest usage of a run that does not hold. One such seed in ten fails the mean.
 constexpr double kFailedChallengeUsage = 10;
 
-ChangeTrials::Run usage_of_run(std::span<const Expectation> objective, const RunRecord& record) {
+/// What rules out a run beyond the SLO's own bounds, such as errors or the data moved; may be
+/// empty. The other goals have no SLO, and bound the errors and the load themselves.
+std::string failure_beyond_slo(const Advice& advice, const RunRecord& record) {
+  if (advice.goal != AdviceGoal::slo) return {};
+  const LoadOutcome run = outcome_of_run(record.metrics, 0, advice.objective);
+  // Rankings weigh lost data, limits and refused calls against those of the other changes.
+  const auto is_weighed = [&](DesignCheck check) {
+    return run.challenge.empty() &&
+           (check == DesignCheck::bound || check == DesignCheck::undecided ||
+            check == DesignCheck::data_loss || check == DesignCheck::limit ||
+            check == DesignCheck::refused);
+  };
+  return std::ranges::all_of(run.failed_checks, is_weighed) ? "" : run.failure;
+}
+
+ChangeTrials::Run usage_of_run(const Advice& advice, const RunRecord& record) {
+  const std::span<const Expectation> objective = advice.objective;
   ChangeTrials::Run run{&record};
   for (std::size_t part = 0; part < objective.size(); ++part) {
     const double usage = slo_value_to_bound_ratio(objective[part], record.metrics);
     if (usage > run.usage) run = {&record, usage, part, usage};
   }
-  // A challenge can also fail by what the objective does not bound, such as the data moved.
-  const ChallengeOutcome* challenge = record.metrics.challenge();
-  if (challenge != nullptr && !challenge->verdict.holds())
+  if (!failure_beyond_slo(advice, record).empty())
     run.usage = run.slo_usage = kFailedChallengeUsage * std::max(run.usage, 1.0);
   return run;
 }
@@ -42,7 +58,8 @@ ChangeTrials::Run usage_of_run(std::span<const Expectation> objective, const Run
 TrialCriteria::TrialCriteria(const ConfigFile& config, const Advice& advice)
     : advice_(advice),
       ranking_(config.ranking_criteria()),
-      names_max_throughput_(throughput_need_of(config) == ThroughputNeed::named) {
+      names_max_throughput_(throughput_need_of(config) == ThroughputNeed::named),
+      has_varying_rate_(time_scales_of(*config.first).has_changing_rate()) {
   ranking_.objective = {{.metric = kSloUsageMetric, .at_most = 1}};
   ranking_.closed_loop = config.points.front().closed_loop;
   ranking_.cores.clear();
@@ -66,6 +83,7 @@ bool TrialCriteria::ranks_by_usage() const {
 std::vector<std::string> TrialCriteria::named_metrics() const {
   std::vector<std::string> names;
   for (const Expectation& part : advice_.objective) names.push_back(part.metric);
+  if (has_varying_rate_) names.emplace_back(kPeakDemand);  // a run may end before its peak
   if (advice_.goal != AdviceGoal::slo && !ranking_.rank_by.empty())
     names.push_back(column_metric(ranking_.rank_by));
   return names;
@@ -80,7 +98,7 @@ void TrialCriteria::complete_run(const std::string& name, const ConfigFile& tria
   // changes that meet the goal, for which the first seeds of the final comparison suffice.
   constexpr std::uint32_t kRankedSeeds = 3;
   const bool is_ranked =
-      ranks && seed >= 1 && seed <= kRankedSeeds && usage_of_run(advice_.objective, run).usage <= 1;
+      ranks && seed >= 1 && seed <= kRankedSeeds && usage_of_run(advice_, run).usage <= 1;
   run.metrics.erase(kMaxThroughput);
   if (!is_bounded && !is_ranked) return;
   const DesignMeasurement wanted{
@@ -166,9 +184,8 @@ RunRecord ChangeTrials::record_of(const ChangeSet& set, const Run& run) const {
       {std::string{kPointName}, compact_json_text(JsonValue::of_string(name_of_changes(names)))},
       {"/changes", fmt::format("[{}]", fmt::join(set, ","))}};
   record.metrics.keep_only(criteria.ranked_metrics());
-  // The usage stands for the challenge's verdict, so that trials get no scorecard.
-  if (record.metrics.challenge() != nullptr)
-    record.metrics = MetricValues{record.metrics.numbers()};
+  // The usage stands for the verdict, so that cells get no scorecard.
+  if (advice.goal == AdviceGoal::slo) record.metrics = MetricValues{record.metrics.numbers()};
   // Max throughput is unknown for a run that fails at any rate.
   if (std::isnan(record.metrics.find(kMaxThroughput).value_or(0)))
     record.metrics.erase(kMaxThroughput);
@@ -219,8 +236,7 @@ RemedyTrial ChangeTrials::summarize_trial(const ChangeSet& set) const {
   t.nearest = std::ranges::max(counted, {}, &Run::slo_usage).worst_part;
   for (const Run& run : counted) t.kept += run.slo_usage <= 1 ? 1 : 0;
   const Run worst = std::ranges::max(counted, {}, &Run::slo_usage);
-  if (const ChallengeOutcome* challenge = worst.record->metrics.challenge())
-    t.challenge_failure = challenge->verdict.reason;
+  t.challenge_failure = failure_beyond_slo(advice, *worst.record);
   t.seeds = static_cast<std::uint32_t>(counted.size());
   t.cost = {.node_hours = mean_metric(set, "/metrics/cost/node_hours").value,
             .messages = mean_metric(set, "/metrics/network/messages").value,
@@ -276,7 +292,7 @@ void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t f
     // Some changes do not suit the config, or need more memory than there is.
     if (records[i] == nullptr) continue;
     if (records[i]->error.empty()) {
-      runs[*set_of_request[i]].push_back(usage_of_run(advice.objective, *records[i]));
+      runs[*set_of_request[i]].push_back(usage_of_run(advice, *records[i]));
     } else if (set_of_request[i]->size() == 1) {
       errors.emplace(set_of_request[i]->front(), records[i]->error);
     }

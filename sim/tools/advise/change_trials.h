@@ -11,7 +11,7 @@
 #include "sim/tools/advise/advise.h"
 #include "sim/tools/advise/candidate_changes.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/design_throughput.h"
 
 namespace shardsim {
 
@@ -42,7 +42,8 @@ class TrialCriteria {
   RankingCriteria ranking_;
   std::vector<std::string> ranked_metrics_;
   bool names_max_throughput_;
-  ThroughputMeter meter_;
+  bool has_varying_rate_;
+  FirstSeeds meter_;
 };
 
 /// Runs and ranks the trials of advise_on(). The first run of a trial guides the search; its runs

@@ -35,7 +35,7 @@ class LikelyChanges {
     if (cause == Bottleneck::empty_cache) propose_fuller_cache();
     if (cause == Bottleneck::slow_node) propose_avoiding_slow_node();
     if (cause == Bottleneck::migration) propose_slower_migration();
-    if (cause == Bottleneck::all_nodes) propose_more_nodes();
+    if (cause == Bottleneck::all_nodes || m_.value_or(kMeanCpuDemand, 0) > 1) propose_more_nodes();
     if (m_[kWastedWork] > 0.5 && !scenario_.has_static_cluster_and_placement())
       add_candidate_setting_change("a retry budget", "/clients/retry_budget", "{}",
                                    "fewer failed attempts are retried");
@@ -129,7 +129,7 @@ class LikelyChanges {
 
   void propose_more_nodes() {
     const double mean_cpu =
-        std::max(estimate_run_cost(scenario_).mean_utilisation, m_.value_or(kMeanUtilization, 0));
+        std::max(estimate_run_cost(scenario_).mean_utilisation, m_.value_or(kMeanCpuDemand, 0));
     const double nodes = mean_cpu / kTargetMeanCpu * scenario_.cluster.nodes;
     if (nodes > scenario_.cluster.nodes) all_.push_back(change_of_cluster_size(scenario_, nodes));
   }
@@ -139,7 +139,7 @@ class LikelyChanges {
     const std::uint32_t now = scenario_.cluster.routers.count.value_or(0);
     const Pilot pilot = estimate_run_cost(scenario_).pilot;
     const double demand =
-        std::max(pilot.rate / pilot.routers.max_throughput(), m_[kRouterUtilization]);
+        std::max(pilot.rate / pilot.limit_of(ResourceKind::routers), m_[kRouterUtilization]);
     const auto count = static_cast<std::uint32_t>(std::ceil(demand / kTargetMeanCpu * now));
     if (count <= now) return;
     add_candidate_setting_change(fmt::format("{} routers", count), "/cluster/routers/count", count,
@@ -150,7 +150,7 @@ class LikelyChanges {
   void propose_more_cache_cores() {
     const Pilot pilot = estimate_run_cost(scenario_).pilot;
     const double demand =
-        std::max(pilot.rate / pilot.caches.max_throughput(), m_[kMaxCacheUtilization]);
+        std::max(pilot.rate / pilot.limit_of(ResourceKind::caches), m_[kMaxCacheUtilization]);
     const auto cores = static_cast<std::uint32_t>(std::ceil(
         demand / kTargetMeanCpu * m_["/metrics/caches/cores"] / m_["/metrics/caches/count"]));
     add_candidate_setting_change(fmt::format("{} cores per cache", cores), "/store/caches/cores",

@@ -107,7 +107,10 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
                                           const RankingCriteria& criteria) {
   std::vector<std::string> all = flag_metrics();
   std::ranges::move(ranking_metrics(), std::back_inserter(all));
-  for (const Expectation& part : criteria.objective) all.push_back(slo_metric(part));
+  for (const Expectation& part : criteria.objective) {
+    const std::string operation = operation_of_metric(all.emplace_back(slo_metric(part)));
+    if (!operation.empty()) all.push_back("/metrics/ops/" + operation + "/offered");
+  }
   for (const MetricName& m : background_work_metrics())
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);

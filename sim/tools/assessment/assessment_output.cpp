@@ -88,6 +88,9 @@ nlohmann::ordered_json caveats_json(const Assessment& assessment) {
                        {"offered_per_s", json_of_number(point.mean(kOfferedRate))},
                        {"harms", std::move(harmed)},
                        {"broken_limits", ranking.broken_limits[d]}});
+    if (d >= ranking.judgments.size() || point.runs[0]->is_at_limit) continue;
+    designs.back()["holds"] = ranking.judgments[d].holds();
+    designs.back()["reason"] = ranking.judgments[d].reason();
   }
   std::vector<ConfigWarning> warnings;
   for (const Problem& problem : assessment.without_effect) warnings.push_back({problem});

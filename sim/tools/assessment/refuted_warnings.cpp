@@ -15,11 +15,11 @@ std::vector<ConfigWarning> without_refuted_warnings(std::vector<ConfigWarning> w
     const auto run = std::ranges::find(runs, warning.point, &RunRecord::point);
     if (run == runs.end() || !run->has_metrics()) return false;
     const MetricValues& metrics = run->metrics;
-    if (metrics.challenge() != nullptr) return true;  // the run has tested for overload
     if (!(metrics[kErrorRate] <= kUsualFailures)) return false;
     if (run->throughput) return metrics[kOfferedRate] < run->throughput->rate;
     // A saturated node may keep up, as with coalescing. The run's summary says what is known.
-    return busiest_part(metrics).busy < kConfirmBelow ||
+    constexpr double kClearlyUnsaturated = 0.93;
+    return busiest_part(metrics).busy < kClearlyUnsaturated ||
            (runs.size() == 1 && metrics[kMaxUtilization] > kSaturated);
   });
   return warnings;

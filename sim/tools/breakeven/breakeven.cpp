@@ -11,11 +11,11 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/pinned_designs.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/scorecard/runs/cell_config.h"
 #include "sim/tools/search/design_throughput.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
@@ -289,7 +289,7 @@ class CrossoverSearch {
         std::ranges::all_of(config.points, &Point::stationary))
       length.emplace(*config.first, kBreakevenRunS);
     const ThroughputNeed need = throughput_need_of(config);
-    ThroughputMeter meter;
+    FirstSeeds meter;
     std::vector<RunRequest> wanted;
     for (const Selection& design : designs) {
       const std::size_t index = first_run_of(design, config);

@@ -15,8 +15,8 @@
 #include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/search/max_rate.h"
 #include "sim/tools/search/sized_cluster.h"
-#include "sim/tools/search/spare.h"
 #include "sim/tools/stats/statistics.h"
 #include "sim/tools/values/metric_values.h"
 
@@ -28,10 +28,11 @@ namespace shardsim {
 struct Capacities;
 
 struct CapacityOptions {
-  /// The SLO. Without one, the error rate must be at most 0.1%, and no queue or backlog may grow.
-  std::vector<Expectation> objective{};
+  std::vector<Expectation> objective{};  ///< the SLO; may be empty
   std::optional<Rate> rate{};  ///< if set, search for the fewest nodes that sustain this rate
-  std::uint32_t seeds{5};
+  std::uint32_t seeds{1};      ///< a limit holds under each
+  /// The seeds whose mean max throughput ranks the designs, unless their trials are cells.
+  std::uint32_t ranking_seeds{5};
   std::uint32_t jobs{0};                         ///< number of worker threads; 0 for one per core
   std::function<void(double share)> progress{};  ///< optional progress callback, from any thread
   Spare spare{};
@@ -39,16 +40,16 @@ struct CapacityOptions {
   std::function<void(const std::string& line)> tell{};  ///< optional; gets each design's result
   /// Optional; gets the answer before the further searches of `explain` start.
   std::function<void(const Capacities&)> answered{};
-  /// With challenges, a search ends once a passing and a failing load are within this fraction.
-  double tolerance{0.05};
+  /// A search ends once a passing and a failing load are within this fraction.
+  double tolerance{kDefaultTolerance};
   bool is_configured_rate{};  ///< `rate` is the config's own, so trials keep its load as it is
                               ///< stated
   std::string run_command{};  ///< "shardsim run orders", with the user's options; may be empty
-  bool confirms{};            ///< with challenges and one seed, a close answer gets a SeedCheck
+  bool confirms{};            ///< with one seed, a close answer gets a SeedCheck
 };
 
-/// One run of a search with challenges.
-struct ChallengeTrial {
+/// One trial of a search.
+struct ListedTrial {
   std::string challenge{};
   std::uint32_t seed{};   ///< the replication number
   double load{};          ///< requests/s, or nodes with CapacityOptions::rate
@@ -58,12 +59,13 @@ struct ChallengeTrial {
   JoinRelief relief{};
 };
 
-/// The max throughput or minimum cluster size (the limit) of one design. Utilizations are means
-/// over the seeds, measured at the limit.
+/// The max throughput or minimum cluster size (the limit) of one design. Utilizations are those
+/// at the limit, in the challenge that sets it.
 struct SustainedLoad {
   Selection values;          ///< the values of the swept settings
-  Series limits;             ///< each seed's max throughput in requests/s, or minimum node count
+  Series limits;             ///< the max throughput of each ranking seed, or else the one limit
   Estimate limit;            ///< mean of `limits`, with a 95% confidence interval
+  double max_rate{NAN};      ///< without CapacityOptions::rate: the highest that holds
   std::string letters;       ///< significance group of the design; see significance_letters()
   std::string breaks_first;  ///< what happens beyond the limit: "the p99 latency … reaches …"
   double hottest_utilisation{};  ///< CPU utilization of the most loaded node
@@ -74,29 +76,33 @@ struct SustainedLoad {
   double live_utilization{};     ///< mean CPU utilization of the serving nodes
   /// The relative load increase from the given rate to saturation, or else from the configured rate
   /// to the limit. NaN where a closed loop has no configured rate.
-  double headroom{NAN};
+  double load_margin{NAN};
+  ResourceNeeds needs{};  ///< at the configured rate, or on the fewest nodes
   /// The cluster size that would have the same max CPU utilization if the load were even.
   std::uint32_t even_load_nodes{};
   double hot_key_share{};   ///< the hottest key's share of the requests
   double hot_key_excess{};  ///< load imbalance due to the hottest key, spread over its replicas
-  MetricValues metrics{};   ///< metrics of the first seed's run at the limit
+  MetricValues metrics{};   ///< of the trial at the limit
   std::uint32_t nodes_per_shard{1};          ///< see SystemProperties
   std::vector<std::string> broken_limits{};  ///< see describe_broken_limits()
   bool is_estimate{};                        ///< no affordable run can confirm the limit
-  std::vector<RunRecord>
-      runs{};  ///< the flag_metrics() of each seed's run at the limit, or of the last failed run
-  /// The challenge that fails at `failing_load`, as `breaks_first` says; empty if none does.
+  std::vector<RunRecord> runs{};  ///< the flag_metrics() at the limit, or of the last failed run
+  /// The challenge that fails at `failing_load`, as `breaks_first` says; empty if none does, or if
+  /// the config names none.
   std::string limiting_challenge{};
   double failing_load{NAN};
-  std::vector<ChallengeTrial> challenge_trials{};  ///< in the order in which they ran
-  SizedCluster sized{};                            ///< only with CapacityOptions::rate
+  std::vector<ListedTrial> trials{};  ///< in the order in which they ran
+  SizedCluster sized{};               ///< only with CapacityOptions::rate
   /// The highest rate that keeps the headroom in every challenge; NaN if none was found or sought.
   double rate_with_headroom{NAN};
-  /// Without challenges, the highest rate whose data fits the nodes, if that of `limit` does not.
-  double rate_within_space{NAN};
+  /// Where no rate or size holds: the limit that the other checks would allow; NaN if there is
+  /// none.
+  double limit_of_other_checks{NAN};
 
   /// What joining nodes get in the last trial with a join.
   JoinRelief relief() const;
+  /// 1 minus the demand of `needs`; NaN where a closed loop has no configured rate.
+  double headroom() const { return std::isnan(load_margin) ? NAN : 1 - needs.highest().demand; }
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };
 
@@ -142,12 +148,10 @@ struct Capacities {
 /// Finds each point's max throughput or, with CapacityOptions::rate, the fewest nodes that sustain
 /// the rate, but at least the replication factor.
 ///
-/// Each seed has its own search; see LimitSearch. The result is the mean rate, with the
-/// predicted imbalance as a control variate, or the fewest nodes that suffice under every seed.
-/// With challenges, the limit holds in each of them under every seed, and the SLO is the config's.
+/// A limit holds in every challenge. Cells have the SLO of their config.
 ///
-/// Throws UsageError if the request rate cannot be changed (see LoadProbe), or if no node would
-/// survive CapacityOptions::spare.
+/// Throws UsageError if the request rate cannot be changed (see SearchedDesign), or if no node
+/// would survive CapacityOptions::spare.
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options);
 
 /// Sets `assessment`, `best`, and each point's broken limits and significance letters.
@@ -156,7 +160,7 @@ void assess_capacities(const ConfigFile& config, const CapacityOptions& options,
 /// The settings whose configured values the search does not use.
 std::vector<std::string> settings_searched_by_capacity(const CapacityOptions& options);
 
-/// Such as `"join" fails at 52.5k ops/s: 3% of the requests fail`; empty if no challenge fails.
+/// Such as `"join" fails at 52.5k ops/s: 3% of the requests fail`; empty if nothing fails.
 std::string describe_limiting_challenge(const SustainedLoad& design,
                                         const CapacityOptions& options);
 
@@ -193,7 +197,7 @@ struct LoadCurveOptions {
 struct LoadLimit {
   std::size_t point{};          ///< index of the design's sweep point
   double rate_per_s{};          ///< max throughput, as the mean over the seeds
-  std::vector<double> seeds{};  ///< max throughput under each seed, in requests/s
+  std::vector<double> seeds{};  ///< max throughput under each seed
 };
 
 /// Runs each design at 10% to 115% of its max throughput under up to three seeds. Placement depends

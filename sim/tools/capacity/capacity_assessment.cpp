@@ -10,19 +10,17 @@ namespace shardsim {
 
 namespace {
 
-/// A record for each seed, with its limit as `metric`. Node counts are shifted so that their mean
-/// is the size that suffices under all seeds, as in the table.
+/// A record for each seed, with its limit as `metric`.
 std::vector<RunRecord> runs_at_limit(const SustainedLoad& design, const char* metric) {
-  std::vector<RunRecord> runs = design.runs;
-  runs.resize(design.error.empty() ? design.limits.values.size() : 1);
-  const double shift = design.nodes > 0 ? design.nodes - design.limit.value : 0;
+  std::vector<RunRecord> runs(design.error.empty() ? design.limits.values.size() : 1,
+                              design.runs.empty() ? RunRecord{} : design.runs[0]);
   for (std::size_t seed = 0; seed < runs.size(); ++seed) {
     RunRecord& run = runs[seed];
     run.point = design.values;
     run.seed = seed;
     run.status = RunStatus::ok;
-    run.errors_at_low_load = run.errors_at_low_load.value_or(0);
-    if (design.error.empty()) run.metrics.set(metric, design.limits.values[seed] + shift);
+    run.is_at_limit = true;
+    if (design.error.empty()) run.metrics.set(metric, design.limits.values[seed]);
     if (design.is_estimate) run.throughput = std::make_shared<const MeasuredThroughput>();
   }
   for (const double evenness : design.limits.foreseen)
@@ -34,7 +32,7 @@ std::vector<RunRecord> runs_at_limit(const SustainedLoad& design, const char* me
 
 JoinRelief SustainedLoad::relief() const {
   JoinRelief last{};
-  for (const ChallengeTrial& trial : challenge_trials) {
+  for (const ListedTrial& trial : trials) {
     if (trial.relief != JoinRelief::no_join) last = trial.relief;
   }
   return last;
@@ -43,8 +41,6 @@ JoinRelief SustainedLoad::relief() const {
 std::vector<std::string> settings_searched_by_capacity(const CapacityOptions& options) {
   std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
   if (options.rate) searched.emplace_back("/cluster/nodes");
-  if (options.spare.any() && options.objective.empty())
-    searched.insert(searched.end(), {"/events", "/faults"});
   return searched;
 }
 
@@ -58,8 +54,7 @@ void assess_capacities(const ConfigFile& config, const CapacityOptions& options,
     if (design.error.empty()) limits.push_back(design.limits);
   }
   // Limits that are within the search's tolerance of each other tie.
-  const double unresolved =
-      config.first->challenge.on ? options.tolerance / (1 + options.tolerance) : 0;
+  const double unresolved = options.tolerance / (1 + options.tolerance);
   // Each design meets the SLO at its limit, so the criteria have none.
   found.assessment = assess_search(config, std::move(runs),
                                    {.matters = std::max(config.matters, unresolved),

@@ -8,7 +8,6 @@
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/uneven_domains_warning.h"
 #include "sim/tools/capacity/capacity.h"
-#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/capacity/sizing_output.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
@@ -41,23 +40,24 @@ class CapacityWriter {
     for (const TableIn format : {TableIn::terminal, TableIn::markup})
       doc_.table(options_.rate ? sizing.table(format) : make_results_table(false), format);
     if (options_.rate) doc_.note(sizing.legend());
-    doc_.note(format_counted_noun(options_.seeds, "seed") +
-                  (any_limit || is_quick_sizing(config_, options_) ? describe_precision() : ""),
-              has_challenges_ && options_.rate && options_.seeds == 1 ? Verbosity::verbose
-                                                                      : Verbosity::normal);
-    const bool has_names =
-        has_challenges_ && selected_value(found_.points[0].values, kPointName) != nullptr;
+    const bool has_details = any_limit && found_.points[found_.best].even_load_nodes > 0;
+    doc_.note(describe_precision(),
+              options_.rate && options_.seeds == 1 ? Verbosity::verbose : Verbosity::normal);
+    const bool has_names = selected_value(found_.points[0].values, kPointName) != nullptr;
     doc_.append(
             legend_document(names_.legend(), has_names ? Verbosity::verbose : Verbosity::normal))
         .blank_line();
-    if (any_limit && !has_challenges_) write_best_design_details(found_.points[found_.best]);
+    if (has_details) write_best_design_details(found_.points[found_.best]);
     doc_.blank_line().append(warnings_document(found_.assessment->warnings));
+    if (!any_limit) {
+      for (const std::string& line : harm_lines(ranking_, names_)) doc_.summary(line);
+    }
     for (const SustainedLoad& c : found_.points) {
       const std::string design = has_multiple_designs() ? " for " + name_in_summary(c) : "";
       if (c.sized.nodes > 0 && (has_multiple_designs() || !c.error.empty() || omits_minimum_))
         continue;  // the table names its limit
       if (!c.error.empty()) {
-        doc_.summary("No result" + design + ": " + c.error);
+        doc_.summary(no_limit_line(c, design));
       } else if (!c.limiting_challenge.empty()) {
         const ChallengeStrength strength =
             options_.rate
@@ -78,7 +78,7 @@ class CapacityWriter {
       doc_.summary(
           "Estimate: no run can confirm the limit, because expensive requests are too rare or each "
           "node gets too few requests");
-    if (any_limit && has_challenges_ && !options_.rate) doc_.summary(rate_with_headroom_line());
+    if (any_limit && !options_.rate) doc_.summary(rate_with_headroom_line());
     if (any_limit) write_verdict();
     if (options_.rate) doc_.append(sizing.verdict(std::move(harms_of_sizes_)));
     return std::move(doc_);
@@ -92,53 +92,67 @@ class CapacityWriter {
   }
 
   std::string name_in_summary(const SustainedLoad& design) const {
-    if (!has_challenges_) return design_name(design.values);
     return '"' + names_.name(ranking_.index_of(design.values)) + '"';
   }
 
+  std::string no_limit_line(const SustainedLoad& c, const std::string& design) const {
+    const char* nothing = options_.rate            ? "No size"
+                          : has_multiple_designs() ? "No rate"
+                                                   : "Max throughput: 0, since no rate";
+    std::string line = fmt::format("{} holds{}: {}", nothing, design, c.error);
+    if (std::isnan(c.limit_of_other_checks)) return line;
+    return line + "; the other checks would allow " +
+           (options_.rate ? format_cluster_size(c.limit_of_other_checks, c.nodes_per_shard)
+                          : format_rate(c.limit_of_other_checks));
+  }
+
+  std::size_t ranking_seeds() const {
+    return std::ranges::max(found_.points, {},
+                            [](const SustainedLoad& c) { return c.limits.values.size(); })
+        .limits.values.size();
+  }
+
   std::string describe_precision() const {
-    if (!has_challenges_) {
-      return options_.rate ? "; each size suffices under all of them"
-                           : "; ± is a 95% confidence interval";
-    }
-    if (is_quick_sizing(config_, options_))
-      return "; short runs decide most cells (--quick); `run` at a size confirms it";
+    const std::string seeds = format_counted_noun(options_.seeds, "seed");
+    if (config_.notes.is_quick)
+      return seeds + "; short runs decide most cells (--quick); `run` confirms a limit";
     if (options_.rate)
-      return fmt::format("; the search steps by {:g}% (--tolerance)", 100 * options_.tolerance);
-    return fmt::format(
-        "; within {:g}% of the limit (--tolerance); CPU is that at the highest rate, in the "
-        "limiting challenge",
-        100 * options_.tolerance);
+      return fmt::format("{}; the search steps by {:g}% (--tolerance)", seeds,
+                         100 * options_.tolerance);
+    return fmt::format("{}; within {:g}% of the limit (--tolerance); CPU is that at the limit{}",
+                       seeds, 100 * options_.tolerance,
+                       ranking_seeds() > 1 ? "; ± is a 95% confidence interval" : "");
   }
 
   std::string max_throughput_column_title() const {
-    if (has_challenges_) return "highest rate";
     return options_.objective.empty() ? "max throughput" : "max throughput within the SLO";
   }
 
   std::string describe_survived_failure() const {
-    if (has_challenges_) {
-      if (config_.challenges.size() < 2) return " in \"" + config_.first->challenge.name + '"';
-      return fmt::format(" that {} in all {}challenges", options_.rate ? "hold" : "holds",
+    const Spare& spare = options_.spare;
+    const std::string down =
+        !spare.any()
+            ? ""
+            : fmt::format(" with {} down",
+                          spare.zone ? "a zone" : format_counted_noun(spare.nodes, "node"));
+    if (config_.challenges.size() > 1) {
+      return fmt::format("{} that {} in all {}challenges", down, options_.rate ? "hold" : "holds",
                          config_.omitted_challenges.empty() ? "" : "these ");
     }
-    const Spare& spare = options_.spare;
-    if (!spare.any()) return {};
-    return fmt::format(" with {} down",
-                       spare.zone ? "a zone" : format_counted_noun(spare.nodes, "node"));
+    const std::string& only = config_.first->challenge.name;
+    return only == kNormalChallenge && config_.omitted_challenges.empty()
+               ? down
+               : down + " in \"" + only + '"';
   }
 
   void write_slo_and_failure_assumptions() {
     const std::string slo = slo_list_text(options_.objective);
-    if (has_challenges_ && slo.empty()) return;
-    doc_.text("SLO: " + (slo.empty()
-                             ? "none, so the limit is a growing queue or an error rate of 0.1%"
-                             : slo));
+    if (!slo.empty()) doc_.text("SLO: " + slo);
     if (options_.spare.any()) {
       doc_.text(fmt::format(
           "Failure: permanent and worst-case, among the {}{}",
-          options_.spare.zone ? "largest zones" : "four most loaded nodes",
-          has_events_ && drops_events_ ? "; the config's events and faults are left out" : ""));
+          options_.spare.zone ? "zones" : "four most loaded nodes",
+          config_.challenges.size() > 1 ? ", in \"" + config_.challenges[0] + '"' : ""));
     }
     if (found_.waiting_clients) doc_.text("Load: open-loop arrivals replace closed-loop clients");
   }
@@ -146,23 +160,28 @@ class CapacityWriter {
   /// The values of the swept settings, then the limit and the utilizations. CSV has the released
   /// columns and the config's order; other formats have the best design first.
   DataTable make_results_table(bool csv) const {
-    std::vector<std::string> swept = config_.swept_settings();
-    if (std::ranges::count(swept, kPointName) > 0) swept = {std::string{kPointName}};
-    if (has_challenges_) {
-      std::vector<Selection> designs;
-      for (const SustainedLoad& c : found_.points) designs.push_back(c.values);
-      swept = distinguishing_settings(designs);
-    }
+    std::vector<Selection> designs;
+    for (const SustainedLoad& c : found_.points) designs.push_back(c.values);
+    std::vector<std::string> swept =
+        config_.challenges.size() > 1 ? distinguishing_settings(designs) : config_.swept_settings();
+    std::erase(swept, kChallengeName);
+    if (config_.challenges.size() <= 1 && std::ranges::count(swept, kPointName) > 0)
+      swept = {std::string{kPointName}};
     DataTable table;
     for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
-    table.columns.push_back(
-        options_.rate ? TableColumn{"nodes", Align::right}
-                      : TableColumn{max_throughput_column_title(), Align::right, "requests/s"});
-    const bool has_headroom_column = has_challenges_ && !csv && !options_.rate;
-    if (has_headroom_column) table.columns.push_back({"with headroom", Align::right});
+    table.columns.push_back(options_.rate
+                                ? TableColumn{"nodes", Align::right}
+                                : TableColumn{"max throughput", Align::right, "requests/s"});
+    if (!csv && ranking_seeds() > 1)
+      table.columns.push_back({fmt::format("mean of {} seeds", ranking_seeds()), Align::right});
+    if (!csv) table.columns.push_back({"with headroom", Align::right});
     table.columns.push_back({"max CPU", Align::right, "busiest node"});
     table.columns.push_back({"mean CPU", Align::right, "mean node"});
-    if (has_challenges_) {
+    const bool names_limits = std::ranges::any_of(found_.points, [](const SustainedLoad& c) {
+      return std::ranges::any_of(c.trials,
+                                 [](const ListedTrial& trial) { return !trial.challenge.empty(); });
+    });
+    if (names_limits) {
       table.columns.push_back({"limited by"});
     } else if (!csv) {
       table.columns.push_back({"imbalance", Align::right});
@@ -176,7 +195,7 @@ class CapacityWriter {
                                           : setting_value_label(setting, *value));
       }
       std::ranges::move(result_cells(c, csv), std::back_inserter(row));
-      if (!has_challenges_) return;
+      if (!names_limits) return;
       row.resize(table.columns.size(), TableCell{"-"});
       row.back() = c.limiting_challenge.empty() ? "the minimum size" : c.limiting_challenge;
       if (c.limiting_challenge.empty() && !options_.rate) row.back() = "-";
@@ -194,26 +213,23 @@ class CapacityWriter {
   }
 
   std::vector<TableCell> result_cells(const SustainedLoad& design, bool csv) const {
-    if (!design.error.empty()) return {"-"};
-    TableCell limit = NumberCell{kMaxThroughput, design.limit, design.letters};
-    // A unit that the column shares could round the rate up.
-    if (has_challenges_ && !csv) limit = format_rate(design.limit.value);
-    if (options_.rate) {
-      limit =
-          fmt::format("{}{}", design.nodes, !design.letters.empty() ? " " + design.letters : "");
-    }
+    if (!design.error.empty()) return {csv ? "-" : "0"};
     if (csv) {
-      return {limit, readable_percent(design.hottest_utilisation) + " busy",
+      return {options_.rate ? TableCell{std::to_string(design.nodes)}
+                            : NumberCell{kMaxThroughput, {design.max_rate}},
+              readable_percent(design.hottest_utilisation) + " busy",
               readable_percent(design.mean_utilisation)};
     }
-    std::vector<TableCell> cells{limit, NumberCell{kMaxUtilization, {design.hottest_utilisation}},
-                                 NumberCell{kMeanUtilization, {design.live_utilization}},
-                                 NumberCell{kImbalance, {design.imbalance()}}};
-    if (has_challenges_ && !options_.rate) {
-      cells.insert(cells.begin() + 1, std::isnan(design.rate_with_headroom)
-                                          ? std::string{"-"}
-                                          : format_rate(design.rate_with_headroom));
-    }
+    // A unit that the column shares could round the rate up.
+    std::vector<TableCell> cells{format_rate(design.max_rate)};
+    if (ranking_seeds() > 1)
+      cells.emplace_back(NumberCell{kMaxThroughput, design.limit, design.letters});
+    cells.insert(cells.end(),
+                 {std::isnan(design.rate_with_headroom) ? std::string{"-"}
+                                                        : format_rate(design.rate_with_headroom),
+                  NumberCell{kMaxUtilization, {design.hottest_utilisation}},
+                  NumberCell{kMeanUtilization, {design.live_utilization}},
+                  NumberCell{kImbalance, {design.imbalance()}}});
     return cells;
   }
 
@@ -228,7 +244,7 @@ class CapacityWriter {
     }
     const std::string title = fmt::format("With {:g}% headroom: ", 100 * config_.notes.headroom);
     if (best == nullptr) return title + "no rate was found";
-    const double today = best->limit.value / (1 + best->headroom);
+    const double today = best->max_rate / (1 + best->load_margin);
     return title + format_rate(best->rate_with_headroom) +
            (has_multiple_designs() ? " for " + name_in_summary(*best) : "") +
            (std::isnan(today) ? ""
@@ -250,11 +266,12 @@ class CapacityWriter {
     const BusiestPart bottleneck = throughput_bottleneck(best.metrics);
     const std::string not_nodes =
         options_.rate || bottleneck.setting.empty() ||
-                !best.breaks_first.starts_with(bottleneck.phrase())
+                best.breaks_first.find(bottleneck.phrase()) == std::string::npos
             ? ""
             : fmt::format("; more nodes do not help, see {}", bottleneck.setting);
     doc_.value("Limit",
-               best.breaks_first.empty()
+               !best.limiting_challenge.empty() ? ""  // it has a line of its own
+               : best.breaks_first.empty()
                    ? "the minimum size for the replication factor and spare nodes"
                    : (options_.rate ? "with one " + unit + " fewer, " : "at a higher rate, ") +
                          best.breaks_first + not_nodes,
@@ -265,32 +282,28 @@ class CapacityWriter {
   }
 
   std::string describe_routers(const SustainedLoad& design) const {
-    const double growth = 1 + design.headroom;
-    const double rate = options_.rate ? options_.rate->per_second : design.limit.value / growth;
+    const double growth = 1 + design.load_margin;
+    const double rate = options_.rate ? options_.rate->per_second : design.max_rate / growth;
     return describe_router_cores(design.metrics, rate,
-                                 options_.rate ? rate * growth : design.limit.value);
+                                 options_.rate ? rate * growth : design.max_rate);
   }
 
   std::string format_load_margin(const SustainedLoad& design) const {
-    if (!std::isfinite(design.headroom)) return {};
-    // Scales the bottleneck's demand to the configured rate. Disk and memory space are not scaled.
-    ResourceNeeds needs = design.metrics.needs();
+    if (!std::isfinite(design.load_margin)) return {};
+    const ResourceNeeds& needs = design.needs;
     const ResourceKind bottleneck = needs.highest_load().resource;
-    for (const ResourceDescription& r : kResourceKinds) {
-      if (!r.is_space())
-        needs.demand[r.kind] = r.kind == bottleneck ? 1 / (1 + design.headroom) : 0;
-    }
     const bool lacks_space = description_of(needs.highest().resource).is_space();
-    const std::string remark = design.headroom < 0                          ? " (overloaded)"
+    const std::string remark = design.load_margin < 0                       ? " (overloaded)"
                                : needs.has_headroom(config_.notes.headroom) ? ""
                                : lacks_space ? " (tight: " + peak_resource_text(needs) + ")"
                                              : " (tight)";
     if (options_.rate) {
-      return fmt::format("{} more load until {} saturates{}", format_percent(design.headroom),
+      return fmt::format("{} more load until {} saturates{}", format_percent(design.load_margin),
                          description_of(bottleneck).phrase(), remark);
     }
-    return fmt::format("the limit is {}x the configured {}{}", readable_ratio(1 + design.headroom),
-                       format_rate(design.limit.value / (1 + design.headroom)), remark);
+    return fmt::format("the limit is {}x the configured {}{}",
+                       readable_ratio(1 + design.load_margin),
+                       format_rate(design.max_rate / (1 + design.load_margin)), remark);
   }
 
   std::string describe_nodes_needed_if_balanced(const SustainedLoad& design) const {
@@ -316,18 +329,9 @@ class CapacityWriter {
     } else if (!skewed || !unavoidable) {
       causes.emplace_back("placement (/store/placement)");
     }
-    if (has_events_ && !drops_events_) causes.emplace_back("possibly events or faults");
+    if (!config_.first->has_static_cluster_and_placement())
+      causes.emplace_back("possibly events or faults");
     return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
-  }
-
-  void write_space_limits() {
-    for (const SustainedLoad& c : found_.points) {
-      if (std::isnan(c.rate_within_space)) continue;
-      doc_.summary(
-          fmt::format("Space: the stored data grows with the rate, and{} fills a node above {}",
-                      has_multiple_designs() ? " with " + name_in_summary(c) : "",
-                      format_rate(c.rate_within_space)));
-    }
   }
 
   /// The harms of a size follow its recommendation.
@@ -340,19 +344,20 @@ class CapacityWriter {
   }
 
   void write_verdict() {
-    write_space_limits();
     const std::string title = options_.rate
                                   ? "cluster size"
                                   : max_throughput_column_title() + describe_survived_failure();
     if (!has_multiple_designs()) {
       for (const std::string& line : harm_lines(ranking_, names_)) write_harm(line);
       if (!options_.rate)
-        doc_.summary(capitalized(title) + ": " +
-                     format_table_estimate(kMaxThroughput, found_.points[0].limit));
+        doc_.summary(capitalized(title) + ": " + format_rate(found_.points[0].max_rate));
     } else {
-      for (const RankingLine& line : ranking_lines(ranking_, names_, {title, "--seeds "}).lines) {
+      for (const RankingLine& line :
+           ranking_lines(ranking_, names_,
+                         {(ranking_seeds() > 1 ? "mean " : "") + title, "--seeds "})
+               .lines) {
         using Kind = RankingLine::Kind;
-        if (has_challenges_ && line.kind == Kind::caveat) continue;  // "No result" says why
+        if (line.kind == Kind::caveat) continue;  // "No rate holds" says why
         // A trade-off would compare designs at different rates. The harms are listed instead, each
         // with the rate at which it was measured.
         if (line.kind == Kind::harm) {
@@ -365,7 +370,7 @@ class CapacityWriter {
     // Nodes alone would favor the designs that need further machines.
     const auto has_caches = [](const SustainedLoad& c) { return c.sized.caches > 0; };
     const bool has_other_ranking =
-        has_multiple_designs() && (has_challenges_ || options_.is_configured_rate);
+        has_multiple_designs() && (config_.challenges.size() > 1 || options_.is_configured_rate);
     if (options_.rate && !has_other_ranking && !omits_minimum_ &&
         std::ranges::none_of(found_.points, has_caches))
       write_min_cluster_size();
@@ -409,25 +414,17 @@ class CapacityWriter {
       return fmt::format("tie, within {:g}%: {}{}", 100 * config_.matters, sizes(c.leaders),
                          c.beaten ? "; ahead of " + sizes({*c.beaten}) : "");
     }
-    if (is_unconfirmed(ranking_.points[c.leaders[0]], c.metric))
-      return "no winner among the estimates: " + sizes(c.leaders);
-    return fmt::format("inconclusive with {} seeds: {}; try --seeds {}", options_.seeds,
-                       sizes(c.leaders), 4 * options_.seeds);
+    return "no winner among the estimates: " + sizes(c.leaders);
   }
 
   const ConfigFile& config_;
   const Capacities& found_;
   const CapacityOptions& options_;
-  const bool has_challenges_{config_.first->challenge.on};
   /// Whether the verdict leaves the bare minimum to the table, so that it has one node count.
-  const bool omits_minimum_{has_challenges_ &&
-                            (options_.is_configured_rate || is_quick_sizing(config_, options_))};
-  const bool has_events_{!config_.first->has_static_cluster_and_placement()};
-  /// See LoadTest::spare.
-  const bool drops_events_{options_.spare.any() && options_.objective.empty()};
+  const bool omits_minimum_{config_.notes.is_quick ||
+                            (config_.challenges.size() > 1 && options_.is_configured_rate)};
   const Ranking& ranking_{found_.assessment->ranking};
-  const DesignNames names_{has_challenges_ ? DesignNames{ranking_}
-                                           : DesignNames::released(ranking_)};
+  const DesignNames names_{ranking_};
   Document doc_;
   std::vector<std::string> harms_of_sizes_;
 };
@@ -456,7 +453,7 @@ std::string describe_service_time_sensitivity(const std::vector<CostEffect>& cos
   for (const CostEffect& c : costs) {
     if (effects.size() == kMaxListed) break;
     effects.push_back(fmt::format("{} if {} ({}, {}) doubles",
-                                  format_rate(best.limit.value * c.if_twice), c.name, c.what,
+                                  format_rate(best.max_rate * c.if_twice), c.name, c.what,
                                   format_duration(seconds(c.cost))));
   }
   if (effects.empty()) return {};
@@ -467,9 +464,10 @@ std::string describe_service_time_sensitivity(const std::vector<CostEffect>& cos
 
 std::string describe_limiting_challenge(const SustainedLoad& design,
                                         const CapacityOptions& options) {
-  if (design.limiting_challenge.empty()) return {};
+  if (design.breaks_first.empty()) return {};
+  const std::string& name = design.limiting_challenge;
   return fmt::format(
-      "\"{}\" fails {}: {}", design.limiting_challenge,
+      "{} fails {}: {}", name.empty() ? "it" : '"' + name + '"',
       options.rate ? "with " + format_cluster_size(design.failing_load, design.nodes_per_shard)
                    : "at " + format_rate(design.failing_load),
       design.breaks_first);
@@ -483,9 +481,8 @@ Document further_searches_document(const Capacities& found) {
     const std::string nodes =
         fmt::format("{} ({} more{})", format_cluster_size(down->nodes, best.nodes_per_shard),
                     down->more, best.nodes_per_shard > 1 ? " nodes" : "");
-    // A max throughput may have been tested at kJustBelowBound.
-    const std::string load = best.nodes > 0 ? "the same load" : "a load within 3% of that";
-    doc.value("One node down", load + " needs " + (down->more == 0 ? "no more nodes" : nodes));
+    doc.value("One node down",
+              "the same load needs " + (down->more == 0 ? "no more nodes" : nodes));
   }
   return doc.value("Other sizes", describe_larger_cluster_sizes(found.sizes, best.nodes_per_shard))
       .value("Sensitivity", describe_service_time_sensitivity(found.costs, best));

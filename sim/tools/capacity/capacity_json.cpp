@@ -12,7 +12,7 @@
 #include "sim/tools/capacity/sizing_output.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/searched_design.h"
 #include "sim/tools/stored/migrate.h"
 
 namespace shardsim {
@@ -50,36 +50,40 @@ Json capacity_design_json(const SustainedLoad& result) {
   return design;
 }
 
-/// A design's max throughput with its confidence interval, or its minimum node count, where `low`
-/// suffices under one seed and `high` under all.
-Json max_throughput_or_min_nodes_json(const SustainedLoad& result) {
-  const bool nodes = result.nodes > 0;
-  const double value = nodes ? result.nodes : result.limit.value;
-  const double low = nodes ? std::ranges::min(result.limits.values) : value - result.limit.within;
+Json range_json(double value, double low, double high) {
   return {{"value", json_of_number(value)},
           {"low", json_of_number(low)},
-          {"high", json_of_number(nodes ? value : value + result.limit.within)}};
+          {"high", json_of_number(high)}};
 }
 
-void add_challenges_to_design_json(const SustainedLoad& result, bool varies_nodes, Json& design) {
+Json mean_rate_json(const SustainedLoad& result) {
+  const Estimate& mean = result.limit;
+  return range_json(mean.value, mean.value - mean.within, mean.value + mean.within);
+}
+
+/// The limit, and the trials that have found it. A rate ranges from the passing to the failing one.
+void add_limit_to_design_json(const SustainedLoad& result, bool varies_nodes, Json& design) {
   const char* load = varies_nodes ? "nodes" : "rate_per_s";
-  if (!varies_nodes && result.error.empty()) {
-    design[load]["low"] = json_of_number(result.limit.value);
-    design[load]["high"] = json_of_number(result.failing_load);
-  }
-  design["even_load_nodes"] = nullptr;
+  const double value = !result.error.empty() ? NAN : varies_nodes ? result.nodes : result.max_rate;
+  design[load] =
+      range_json(value, value, varies_nodes || std::isnan(value) ? value : result.failing_load);
+  if (result.limits.values.size() > 1) design["mean_rate_per_s"] = mean_rate_json(result);
   design["limiting_challenge"] =
       result.limiting_challenge.empty() ? Json() : Json(result.limiting_challenge);
   design["fails_at"] = json_of_number(result.failing_load);
   if (!varies_nodes) design["rate_with_headroom_per_s"] = json_of_number(result.rate_with_headroom);
-  for (const ChallengeTrial& trial : result.challenge_trials) {
-    design["trials"].push_back({{"challenge", trial.challenge},
-                                {"replication", trial.seed},
-                                {load, json_of_number(trial.load)},
-                                {"holds", trial.failure.empty()},
-                                {"utilization", json_of_number(trial.utilization)},
-                                {"reason", trial.failure},
-                                {"screened", trial.is_screened}});
+  if (!std::isnan(result.limit_of_other_checks))
+    design[varies_nodes ? "nodes_of_other_checks" : "rate_of_other_checks_per_s"] =
+        result.limit_of_other_checks;
+  for (const ListedTrial& trial : result.trials) {
+    design["trials"].push_back(
+        {{"challenge", trial.challenge.empty() ? std::string{kNormalChallenge} : trial.challenge},
+         {"replication", trial.seed},
+         {load, json_of_number(trial.load)},
+         {"holds", trial.failure.empty()},
+         {"utilization", json_of_number(trial.utilization)},
+         {"reason", trial.failure},
+         {"screened", trial.is_screened}});
   }
 }
 
@@ -88,23 +92,23 @@ void add_challenges_to_design_json(const SustainedLoad& result, bool varies_node
 std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const std::vector<LoadLimit>& limits,
                                                 const LoadCurveOptions& options) {
-  std::vector<LoadProbe> probes;
+  std::vector<SearchedDesign> designs;
   for (const LoadLimit& limit : limits) {
     const JsonValue& given = config.points[limit.point].config;
-    probes.emplace_back(options.events ? given : config_without_events(given), config.file,
-                        config.folder, *config.registries);
+    designs.emplace_back(config, options.events ? given : config_without_events(given));
   }
   const std::size_t seeds = limits.empty() ? 1 : std::min(kCurveSeeds, limits[0].seeds.size());
   // With an SLO, runs are as long as the search's, so the curve crosses it at the same rate.
-  const LoadTestShape shape = options.events ? LoadTestShape{.measures_tail = true}
-                                             : LoadTestShape{.precision = kCoarsePrecision};
+  const TrialShape shape{.is_brief = !options.events, .measures_tail = options.events};
   std::vector<RunRequest> requests;
   for (std::size_t design = 0; design < limits.size(); ++design) {
     for (const double load : kCurveLoads) {
       for (std::uint32_t seed = 0; seed < seeds; ++seed) {
         const double rate = load * limits[design].seeds[seed];
-        const auto run = [=, &probes](const RunOptions&) {
-          return probes[design].run(rate, seed, shape);
+        const auto run = [=, &own = designs[design]](const RunOptions&) {
+          return simulate(
+              plan_trial(own, {.rate = rate, .seed = seed}, own.rough_demand(), shape).scenario,
+              {.aged_workload = own.course().is_steady});
         };
         requests.push_back({fmt::format("{} {}", design, load), seed, run});
       }
@@ -133,32 +137,28 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
   const SizingOutput sizing{config, found, options};
   for (const SustainedLoad& c : found.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));
-    design[options.rate ? "nodes" : "rate_per_s"] = max_throughput_or_min_nodes_json(c);
+    add_limit_to_design_json(c, options.rate.has_value(), design);
     design["letters"] = c.letters;
     design["breaks_first"] = c.breaks_first;
     design["hottest_utilisation"] = json_of_number(c.hottest_utilisation);
     design["mean_utilisation"] = json_of_number(c.mean_utilisation);
     design["live_utilisation"] = json_of_number(c.live_utilization);
-    design["even_load_nodes"] = c.error.empty() ? Json(c.even_load_nodes) : Json();
-    design["headroom"] = json_of_number(c.headroom);
+    design["even_load_nodes"] = c.even_load_nodes > 0 ? Json(c.even_load_nodes) : Json();
+    design["headroom"] = json_of_number(c.headroom());
+    design["load_margin"] = json_of_number(c.load_margin);
     if (c.is_estimate) design["estimate"] = true;
-    if (!std::isnan(c.rate_within_space)) design["rate_within_space_per_s"] = c.rate_within_space;
     if (c.nodes_per_shard > 1) design["nodes_per_shard"] = c.nodes_per_shard;
     if (const auto cores = c.metrics.find(kRouterCores))
       design["router_cores"] = json_of_number(*cores);
     if (!c.broken_limits.empty()) design["broken_limits"] = c.broken_limits;
-    if (config.first->challenge.on)
-      add_challenges_to_design_json(c, options.rate.has_value(), design);
     if (options.rate) design["sized"] = sizing.json_of(c);
   }
-  if (config.first->challenge.on) {
-    all["challenges"] = config.challenges;
-    all["omitted_challenges"] = config.omitted_challenges;
-    all["impossible_challenges"] = config.notes.impossible_challenges;
-    all["notes"] = config.notes.lines;
-    all["tolerance"] = options.tolerance;
-  }
-  for (const char* key : {"even_load_nodes", "headroom"}) {
+  all["challenges"] = config.challenges;
+  all["omitted_challenges"] = config.omitted_challenges;
+  all["impossible_challenges"] = config.notes.impossible_challenges;
+  all["notes"] = config.notes.lines;
+  all["tolerance"] = options.tolerance;
+  for (const char* key : {"even_load_nodes", "headroom", "load_margin"}) {
     all[key] = found.best < found.points.size() ? all["strategies"][found.best][key] : Json();
   }
   if (!options.spare.any()) {
@@ -196,7 +196,7 @@ Json load_curves_json(const ConfigFile& config, const Capacities& found,
     Json& design = designs.emplace_back(capacity_design_json(c));
     design["curve"] = Json::array();
     if (!c.error.empty()) continue;
-    design["limit"] = max_throughput_or_min_nodes_json(c);
+    design["limit"] = mean_rate_json(c);
     limits.push_back({i * config.replications, c.limit.value, c.limits.values});
   }
   const bool events = !options.objective.empty();
@@ -212,7 +212,7 @@ Json load_curves_json(const ConfigFile& config, const Capacities& found,
           {{"rate_per_s", json_of_number(at.rate_per_s)}, {"latency_us", std::move(latencies)}});
     }
   }
-  return {{"today", json_of_number(LoadProbe{config, 0}.rate())},
+  return {{"today", json_of_number(SearchedDesign{config, 0}.rate())},
           {"bounds", std::move(bounds)},
           {"designs", std::move(designs)}};
 }

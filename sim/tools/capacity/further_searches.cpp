@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <chrono>
 #include <cmath>
+#include <numeric>
 #include <optional>
+#include <utility>
 
 #include "sim/config/quantities.h"
 #include "sim/tools/config/node_rate.h"
@@ -29,72 +33,58 @@ std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
 }
 
 class FurtherSearches {
-  /// How many seeds the searches for one node down and for other sizes use.
-  static constexpr std::uint32_t kFurtherSeeds = 2;
-
  public:
-  FurtherSearches(const ConfigFile& config, const CapacityOptions& options, SearchRunner& runner)
-      : config_(config), options_(options), runner_(runner) {}
+  FurtherSearches(const ConfigFile& config, const CapacityOptions& options,
+                  const DesignCapacity& best, const SustainedLoad& result,
+                  const RunTasks& run_tasks)
+      : config_(config), options_(options), best_(best), result_(result), run_tasks_(run_tasks) {}
+
+  double events() const { return events_; }
 
   /// Finds the cluster size that sustains the load with one node down, up to about twice the
   /// current size.
-  std::optional<OneDown> find_cluster_size_surviving_node_failure(const SearchedDesign& design,
-                                                                  const SustainedLoad& result,
-                                                                  const LimitSearch& first) {
-    const std::uint32_t now = options_.rate ? result.nodes : design.probe.nodes();
-    // At the bound itself, half of the trials fail even with all nodes up.
-    const bool is_bound =
-        options_.objective.empty() && first.found.basis != MeasuredThroughput::Basis::searched;
-    const double share = is_bound ? kJustBelowBound : 1;
-    const std::uint32_t count =
-        options_.rate ? options_.seeds : std::min(kFurtherSeeds, options_.seeds);
-    LimitSearches seeds;
-    for (std::uint32_t seed = 0; seed < count; ++seed) {
-      LimitSearch& s = seeds.emplace_back(
-          make_capacity_search(design, options_.objective, {.nodes = 1},
-                               options_.rate ? first.rate : share * result.limits.values[seed]));
-      s.test.seed = seed;
-      // The size must suffice under every seed, so none smaller than the first seed's is tried.
-      s.nodes =
-          std::max(s.nodes, seed == 0 ? now : static_cast<std::uint32_t>(seeds[0].passed->load));
-      s.max_nodes = 2.0 * now + design.probe.nodes_per_shard();
-      if (seed > 0) continue;
-      runner_.run(seeds);
-      if (!s.passed) return {};
-    }
-    runner_.run(std::span{seeds}.subspan(1));
-    if (!std::ranges::all_of(seeds, [](const auto& s) { return s.passed.has_value(); })) return {};
-    const std::optional<LoadOutcome> passed = runner_.min_nodes_for_all_seeds(seeds).passed;
-    if (!passed) return {};
-    const auto nodes = static_cast<std::uint32_t>(passed->load);
-    return OneDown{.nodes = nodes, .more = nodes - now};
+  std::optional<OneDown> find_cluster_size_surviving_node_failure() {
+    constexpr double kTolerance = 0.01;
+    const Spare one{.nodes = 1};
+    DesignTrials trials{design_, {.slo = options_.objective, .spare = one}};
+    TrialStore store{[&](const TrialRequest& request) {
+      return trials.on_nodes(request, options_.rate ? best_.sized_rate() : result_.max_rate);
+    }};
+    const std::uint32_t fewest = std::max(nodes_, min_cluster_size(design_, one));
+    const double most = std::min(2.0 * nodes_ + design_.nodes_per_shard(), design_.max_nodes());
+    const Bracket found = find_limit(
+        count_axis(fewest, std::max<double>(most, fewest), design_.nodes_per_shard(), kTolerance),
+        {.seeds = options_.seeds}, {0}, store);
+    events_ += trials.events();
+    if (!found.passed) return {};
+    const auto nodes = static_cast<std::uint32_t>(found.passed->load);
+    return OneDown{.nodes = nodes, .more = nodes - nodes_};
   }
 
   /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
   /// added node may not help.
-  std::vector<OtherSize> measure_larger_clusters(const SearchedDesign& design,
-                                                 std::uint32_t current_nodes,
-                                                 const LimitSearch& searched) {
+  std::vector<OtherSize> measure_larger_clusters() {
     constexpr std::uint32_t kMaxAdded = 4;
+    constexpr std::uint32_t kSeeds = 2;
     std::vector<OtherSize> all;
-    const std::uint32_t unit = design.probe.nodes_per_shard();
-    const double largest =
-        std::min<double>(current_nodes + kMaxAdded * unit, design.probe.max_nodes());
-    for (std::uint32_t nodes = current_nodes; nodes <= largest; nodes += unit) {
-      LimitSearch like = make_capacity_search(design, options_.objective, options_.spare, 0);
-      like.nodes = nodes;
-      if (!options_.rate) like.similar = searched.found;
-      LimitSearches first{like};
-      runner_.run(first);
-      double sum = 0;
-      for (const LimitSearch& s : runner_.repeat_with_other_seeds(
-               first[0], like, std::min(kFurtherSeeds, options_.seeds))) {
-        if (std::isnan(s.limit())) return {};
-        sum += s.limit();
-      }
-      const double rate = sum / std::min(kFurtherSeeds, options_.seeds);
+    const std::uint32_t unit = design_.nodes_per_shard();
+    const double largest = std::min<double>(nodes_ + kMaxAdded * unit, design_.max_nodes());
+    const MeasuredThroughput similar =
+        options_.rate ? max_throughput_of(design_, {.nodes = nodes_}) : best_.under_first_seed();
+    for (std::uint32_t nodes = nodes_; nodes <= largest; nodes += unit) {
+      std::array<double, kSeeds> rates{};
+      run_tasks_(kSeeds, [&](std::size_t seed, const RunOptions& /*options*/) {
+        rates[seed] = seed == 0 && nodes == nodes_
+                          ? similar.rate
+                          : max_throughput_of(design_, {.seed = static_cast<std::uint32_t>(seed),
+                                                        .nodes = nodes,
+                                                        .similar = &similar})
+                                .rate;
+      });
+      const double rate = std::accumulate(rates.begin(), rates.end(), 0.0) / kSeeds;
+      if (std::isnan(rate)) return {};
       const double more = all.empty() ? 0 : rate / all.front().rate_per_s - 1;
-      const bool helps = more > (nodes - current_nodes) / (3.0 * current_nodes);
+      const bool helps = more > (nodes - nodes_) / (3.0 * nodes_);
       all.push_back({nodes, rate, helps});
       if (helps) break;
     }
@@ -103,10 +93,9 @@ class FurtherSearches {
 
   /// Doubles each service time in a search of its own, under the first seed, and returns those that
   /// lower max throughput by more than 3%.
-  std::vector<CostEffect> measure_service_time_sensitivity(const SearchedDesign& design,
-                                                           const LimitSearch& first) {
+  std::vector<CostEffect> measure_service_time_sensitivity() {
     constexpr double kRelevantFactor = 0.97;
-    const Scenario e = config_.scenario(design.point);
+    const Scenario e = design_.scenario({});
     const ServiceConfig& now = e.cluster.node.service;
     std::vector<CostEffect> costs = service_times_of(now);
     std::erase_if(costs, [](const CostEffect& cost) {
@@ -114,62 +103,65 @@ class FurtherSearches {
     });
     // Some service times default to values derived from others. Pin them, so that only one changes
     // at a time.
-    JsonValue fixed = design.config;
+    JsonValue fixed = design_.config();
     for (const auto& [name, cost] :
          {std::pair{"multi_get", &now.multi_get}, std::pair{"multi_put", &now.multi_put},
           std::pair{"append", &now.append}, std::pair{"multi_scan", &now.multi_scan}}) {
       set_value(fixed, fmt::format("{}/{}", kServiceTimesSetting, name), json_of(*cost));
     }
     // The first search is the unchanged baseline.
-    std::vector<LoadProbe> probes;
-    probes.reserve(costs.size() + 1);
-    LimitSearches searches;
-    for (std::size_t i = 0; i <= costs.size(); ++i) {
+    std::vector<double> rates(costs.size() + 1);
+    run_tasks_(rates.size(), [&](std::size_t i, const RunOptions& /*options*/) {
       JsonValue changed = fixed;
       if (i > 0) {
         set_value(changed, fmt::format("{}/{}", kServiceTimesSetting, costs[i - 1].name),
                   JsonValue::of_string(text_of(2 * costs[i - 1].cost)));
       }
-      probes.emplace_back(changed, config_.file, config_.folder, *config_.registries);
-      LimitSearch& s = searches.emplace_back(
-          make_capacity_search(design, options_.objective, options_.spare, 0));
-      s.test.probe = &probes.back();
-      s.similar = first.found;
-    }
-    runner_.run(searches);
-    for (std::size_t i = 0; i < costs.size(); ++i)
-      costs[i].if_twice = searches[i + 1].limit() / searches[0].limit();
+      rates[i] =
+          max_throughput_of({config_, std::move(changed)}, {.similar = &best_.under_first_seed()})
+              .rate;
+    });
+    for (std::size_t i = 0; i < costs.size(); ++i) costs[i].if_twice = rates[i + 1] / rates[0];
     std::erase_if(costs, [](const CostEffect& cost) { return !(cost.if_twice < kRelevantFactor); });
     std::ranges::stable_sort(costs, {}, &CostEffect::if_twice);
     return costs;
   }
 
  private:
+  MeasuredThroughput max_throughput_of(const SearchedDesign& design, RateSearch search) {
+    DesignTrials trials{design, {.slo = options_.objective, .spare = options_.spare}};
+    search.tolerance = options_.tolerance;
+    MeasuredThroughput found = find_max_rate(trials, search).found;
+    events_ += std::round(found.requests * found.demand.events_per_request);
+    return found;
+  }
+
   const ConfigFile& config_;
   const CapacityOptions& options_;
-  SearchRunner& runner_;
+  const DesignCapacity& best_;
+  const SustainedLoad& result_;
+  const RunTasks& run_tasks_;
+  const SearchedDesign& design_{best_.design()};
+  const std::uint32_t nodes_{options_.rate ? result_.nodes : design_.nodes()};
+  std::atomic<double> events_{};  ///< whole numbers, so their sum does not depend on the threads
 };
 
 }  // namespace
 
 void run_further_searches(const ConfigFile& config, const CapacityOptions& options,
-                          const SearchedDesign& best, const LimitSearch& first,
-                          SearchRunner& runner, Capacities& found) {
-  FurtherSearches further{config, options, runner};
+                          const DesignCapacity& best, double events, Capacities& found,
+                          const RunTasks& run_tasks) {
   const SustainedLoad& result = found.points[found.best];
+  FurtherSearches further{config, options, best, result, run_tasks};
   // A search starts only while events are left in the budget.
   constexpr double kEventBudget = 1e8;
-  const auto cheap = [&] { return runner.events() < kEventBudget; };
-  const bool all_up = !options.spare.any() && best.probe.is_stationary();
-  if (cheap() && all_up)
-    found.one_down = further.find_cluster_size_surviving_node_failure(best, result, first);
+  const auto cheap = [&] { return events + further.events() < kEventBudget; };
+  if (cheap() && !options.spare.any() && best.design().course().is_steady)
+    found.one_down = further.find_cluster_size_surviving_node_failure();
   // Cluster size and service times hardly matter where routers or a quota set the limit.
   if (!options.rate && !throughput_bottleneck(result.metrics).setting.empty()) return;
-  if (cheap()) {
-    found.sizes = further.measure_larger_clusters(
-        best, options.rate ? result.nodes : best.probe.nodes(), first);
-  }
-  if (cheap() && !options.rate) found.costs = further.measure_service_time_sensitivity(best, first);
+  if (cheap()) found.sizes = further.measure_larger_clusters();
+  if (cheap() && !options.rate) found.costs = further.measure_service_time_sensitivity();
 }
 
 }  // namespace shardsim

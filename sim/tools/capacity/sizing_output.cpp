@@ -12,7 +12,6 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
-#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/capacity/size_caveats.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/point_challenges.h"
@@ -142,11 +141,10 @@ DataTable SizingOutput::table(TableIn format) const {
 std::string SizingOutput::legend() const {
   const bool has_normal =
       std::ranges::any_of(found_.points, [](const auto& d) { return d.sized.normal_nodes > 0; });
-  return fmt::format("nodes: with {:g}% headroom, in even zones{}{}", 100 * config_.notes.headroom,
-                     has_normal ? "; normal: without the challenges" : "",
-                     is_quick_sizing(config_, options_)
-                         ? ""
-                         : "; minimum: without headroom; demand: on the busiest resource");
+  return fmt::format(
+      "nodes: with {:g}% headroom, in even zones{}{}", 100 * config_.notes.headroom,
+      has_normal ? "; normal: without the challenges" : "",
+      config_.notes.is_quick ? "" : "; minimum: without headroom; demand: on the busiest resource");
 }
 
 nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const {

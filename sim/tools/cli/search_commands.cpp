@@ -19,9 +19,9 @@
 #include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/breakeven/breakeven.h"
 #include "sim/tools/capacity/capacity.h"
-#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/chosen_slo.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/find_configs.h"
@@ -34,7 +34,7 @@
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/run_document.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/searched_design.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/command_cost.h"
 #include "sim/tools/values/shown_metric.h"
@@ -63,18 +63,16 @@ struct CapacityArguments : SearchArguments {
     command.add_flag("--fewest-nodes", fewest_nodes,
                      "Find the machines that each design needs for the config's load and data");
     add_value_option(command, "--rate", rate, "RATE", "The same for this rate, such as 40k/s");
-    command.add_flag(
-        "--quick", quick,
-        "With challenges: estimate those machines from short runs, several times faster");
+    command.add_flag("--quick", quick, "Estimate the limit from short runs, several times faster");
     add_value_option(command, "--spare", spare, "N|zone",
                      "Assume a permanent worst-case failure of N nodes or a zone");
     add_value_option(command, "--tolerance", tolerance, "PERCENT",
-                     "With challenges: how close to the limit the search ends [5%]");
+                     "How close to the limit the search ends [5%]");
     add_overrides(command, set, seed);
     add_over_option(command, over);
     add_report_option(command, out);
     command.add_option("--json-out", json_out)->group("");
-    add_search_options(command, "Seeds per design [5; with challenges, as in `run`]");
+    add_search_options(command, "Seeds under which a limit must hold [as in `run`]");
   }
 };
 
@@ -89,9 +87,7 @@ Spare parse_spare_nodes_option(const std::string& option) {
   return {.nodes = static_cast<std::uint32_t>(*nodes.value)};
 }
 
-double parse_tolerance_option(const std::string& option, const ConfigFile& config) {
-  if (!config.first->challenge.on)
-    throw UsageError("--tolerance: applies only to a config with challenges");
+double parse_tolerance_option(const std::string& option) {
   const double percent = text_as_number<double>(option.substr(0, option.size() - 1)).value_or(0);
   if (option.ends_with('%') && percent >= 1 && percent <= 100) return percent / 100;
   throw UsageError(fmt::format("--tolerance: \"{}\" must be from 1% to 100%", option));
@@ -135,8 +131,7 @@ std::string format_capacity_result_for_report(const ConfigFile& config, const Ca
 
 Rate configured_rate_for_sizing(const ConfigFile& config) {
   const auto rate_at = [&](std::size_t point) {
-    return LoadProbe{config, point}.rate() / config.points[point].challenge_rate_factor /
-           config.scenario(point).workload().requests_per_arrival();
+    return SearchedDesign{config, point}.rate() / config.points[point].challenge_rate_factor;
   };
   if (std::ranges::any_of(config.points, &Point::closed_loop))
     throw UsageError("--fewest-nodes: closed-loop clients have no rate; --rate gives one");
@@ -179,8 +174,6 @@ std::string run_command_of(const CapacityArguments& arguments, const ConfigFile&
 }
 
 int run_capacity_command(const Session& session, const CapacityArguments& arguments) {
-  if (arguments.quick && !arguments.fewest_nodes && arguments.rate.empty())
-    throw UsageError("--quick estimates a cluster's size, so it needs --fewest-nodes or --rate");
   ConfigOverrides overrides = arguments.overrides();
   if (arguments.quick) overrides.set.push_back(fmt::format("{}=true", kQuickSelection));
   overrides.add_plugins = !registered_plugins(session.registries).empty();
@@ -198,12 +191,10 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   options.is_configured_rate = arguments.fewest_nodes && !options.rate;
   if (options.is_configured_rate) options.rate = configured_rate_for_sizing(config);
   options.run_command = run_command_of(arguments, config);
-  if (config.first->challenge.on) options.seeds = config.replications;
-  if (arguments.seeds > 0) options.seeds = arguments.seeds;
-  options.confirms =
-      config.first->challenge.on && arguments.seeds == 0 && config.notes.confirms_close_answers();
-  if (!arguments.tolerance.empty())
-    options.tolerance = parse_tolerance_option(arguments.tolerance, config);
+  options.seeds = arguments.seeds > 0 ? arguments.seeds : config.replications;
+  if (arguments.seeds > 0 || config.replications > 1) options.ranking_seeds = options.seeds;
+  options.confirms = arguments.seeds == 0 && config.notes.confirms_close_answers();
+  if (!arguments.tolerance.empty()) options.tolerance = parse_tolerance_option(arguments.tolerance);
   options.objective = slo_from_option_or_config(arguments.objective, config);
   for (const std::string& file : {arguments.out, arguments.json_out}) {
     if (!file.empty()) check_output(file, Output::result, session.outputs);

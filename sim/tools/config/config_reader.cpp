@@ -418,6 +418,10 @@ class ConfigReader {
     JsonValue& config = point.config;
     ReadScenario reading =
         read_scenario(config, config_.file, config_.folder, registries_, &known_.hints());
+    // PointChallenges decides this for the entries of `challenges`.
+    if (reading.report.errors.empty() && reading.scenario.challenge.on && challenges_.empty() &&
+        !config_.resolved && hold_judged_peak(config, reading.scenario))
+      reading = read_scenario(config, config_.file, config_.folder, registries_, &known_.hints());
     for (const Problem& p : apply_shard_list_defaults(config, reading, config_)) warn_once(p);
     auto& [scenario, report] = reading;
     if (report.errors.empty()) {

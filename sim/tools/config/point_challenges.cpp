@@ -104,6 +104,15 @@ Selection with_challenge_name(Selection values, const std::string& name) {
   return values;
 }
 
+bool hold_judged_peak(JsonValue& run, const Scenario& scenario) {
+  const std::optional<VaryingRate> rate = time_scales_of(scenario).rate;
+  if (!rate || value_at(run, kAtPeakSetting) != nullptr ||
+      !is_judged_at_peak(scenario, *rate, scenario.challenge.window))
+    return false;
+  set_value(run, kAtPeakSetting, JsonValue::of_bool(true));
+  return true;
+}
+
 double constant_rate_of(const Point& point, const ConfigFile& config) {
   return constant_rate_in(
       read_scenario(point.config, config.file, config.folder, *config.registries).report);

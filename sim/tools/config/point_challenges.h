@@ -36,4 +36,8 @@ class PointChallenges {
 /// A copy of a point's values with the name of its challenge, if that has one.
 Selection with_challenge_name(Selection values, const std::string& name);
 
+/// Holds a varying rate at its peak if the run is judged there, unless `run` states that itself.
+/// Returns whether it has changed `run`, which is the config of `scenario`.
+bool hold_judged_peak(JsonValue& run, const Scenario& scenario);
+
 }  // namespace shardsim

@@ -145,9 +145,7 @@ void PointSelector::select_challenges(std::vector<NamedChallenge>& challenges) {
     const bool runs = challenges_.empty() || is_selected_name(challenges_, challenge.name);
     (runs ? config_.challenges : config_.omitted_challenges).push_back(challenge.name);
   }
-  if (config_.notes.is_quick && challenges.empty())
-    errors_.add({}, "",
-                "--quick shortens the runs of challenges, but the config has no challenges");
+  if (names.empty()) names.emplace_back(kNormalChallenge);
   for (const JsonValue& name : challenges_) {
     if (std::ranges::count(names, name.text) == 0) report_unknown("challenge", name, names);
   }

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/config/readable.h"
+#include "sim/tools/output/metric_text.h"
+
 namespace shardsim {
 
 double whole_percent_of(double demand) { return std::max(0.0, std::ceil(100 * demand - 1e-9)); }
@@ -31,8 +34,14 @@ std::string excess_demand_clause(const ResourceNeeds& needs) {
   const char* const qualifier = needs.bound == DemandBound::lower   ? "at least "
                                 : needs.bound == DemandBound::upper ? "up to "
                                                                     : "";
-  return fmt::format("{} needs {}{:.0f}% of its {}{}", description_of(kind).phrase(), qualifier,
-                     whole_percent_of(demand), kind == ResourceKind::cpu ? "CPU" : "capacity",
+  const auto [rate, lasts_s] = needs.peak_load;
+  const std::string peak =
+      rate == 0
+          ? ""
+          : fmt::format(" at the peak of {}{}", format_rate(rate),
+                        std::isinf(lasts_s) ? "" : ", which lasts " + readable_seconds(lasts_s));
+  return fmt::format("{} needs {}{:.0f}% of its {}{}{}", description_of(kind).phrase(), qualifier,
+                     whole_percent_of(demand), kind == ResourceKind::cpu ? "CPU" : "capacity", peak,
                      needs.is_independent_of_hardware(kind) ? " (more cores do not help)" : "");
 }
 

@@ -56,7 +56,6 @@ Series comparable_harm_series(const PointRuns& design, const std::string& metric
   for (std::size_t i = 0; i < series.values.size(); ++i) {
     const RunRecord& run = *design.runs[i];
     if (is_count) series.values[i] /= std::max(run.metrics.find(kOfferedRequests).value_or(1), 1.0);
-    if (metric == kErrorRate && run.errors_at_low_load) series.values[i] = *run.errors_at_low_load;
   }
   return series;
 }

@@ -13,7 +13,7 @@
 #include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/ranking/harms.h"
-#include "sim/tools/ranking/point_observations.h"
+#include "sim/tools/ranking/judged_runs.h"
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/stats/slo.h"
@@ -65,7 +65,7 @@ class DesignRanker {
       for (const Scorecard& card : r_.scorecards) add_groups_of_scorecard(card);
     } else {
       for (const std::size_t d : all_)
-        r_.failures.push_back(failed_checks(observations_of_point(r_, d)));
+        r_.judgments.push_back(judge_runs(r_.points[d], r_.criteria.objective));
       for (const auto& [conditions, designs] : group_designs_by_workload_and_hardware())
         r_.groups.push_back(rank_designs_in_group(conditions, designs));
     }
@@ -186,7 +186,7 @@ class DesignRanker {
     std::ranges::stable_sort(designs, {}, [&](std::size_t d) {
       // A design for which a search found nothing is not even the closest.
       const bool has_no_result =
-          r_.points[d].runs[0]->errors_at_low_load && std::isnan(mean(d, r_.metric));
+          r_.points[d].runs[0]->is_at_limit && std::isnan(mean(d, r_.metric));
       return std::pair{has_no_result, disqualification_order(r_.flags[d])};
     });
     return designs;
@@ -263,7 +263,7 @@ class DesignRanker {
   }
 
   bool fails(std::size_t design, DesignCheck check) const {
-    return find_failed_check(r_.failures[design], check) != nullptr;
+    return r_.judgments[design].failure_of(check) != nullptr;
   }
   bool grows(std::size_t design) const {
     return fails(design, DesignCheck::overload) || fails(design, DesignCheck::backlog);
@@ -339,11 +339,13 @@ class DesignRanker {
       if (harm.kind == HarmKind::data_loss)
         flag_more_of(DesignFlag::loses_data, DesignCheck::data_loss, harm.metric, harm.is_count);
     }
-    flag(DesignFlag::misses_slo, [&](std::size_t d) { return fails(d, DesignCheck::bound); });
+    flag(DesignFlag::misses_slo, [&](std::size_t d) {
+      return !std::ranges::all_of(r_.judgments[d].bounds, &MeasuredBound::is_met);
+    });
     flag_more_of(DesignFlag::more_errors, DesignCheck::errors, r_.error_metric, false);
     for (const std::size_t d : Designs{designs}) {
-      for (const FailedCheck& failed : r_.failures[d]) {
-        if (failed.operation.empty()) continue;
+      for (const FailedCheck& failed : r_.judgments[d].failed) {
+        if (failed.operation.empty() || r_.error_metric != kErrorRate) continue;
         flag_more_of(DesignFlag::operation_fails, DesignCheck::errors,
                      operation_error_rate(escape_pointer_segment(failed.operation)), false);
       }
@@ -353,6 +355,12 @@ class DesignRanker {
     if (!r_.conditions_only && r_.metric != kMaxThroughput &&
         !std::ranges::all_of(designs, is_overloaded))
       flag(DesignFlag::overloaded, is_overloaded);
+    const auto has_failed_migration = [&](std::size_t d) {
+      return fails(d, DesignCheck::data_moved) || fails(d, DesignCheck::stalled_migration);
+    };
+    if (!r_.conditions_only && r_.metric != kDataMoved &&
+        !std::ranges::all_of(designs, has_failed_migration))
+      flag(DesignFlag::migration_fails, has_failed_migration);
     if (!r_.metric.empty()) {
       flag(DesignFlag::no_value, [&](std::size_t d) { return !all_have_metric({d}, r_.metric); });
     }
@@ -563,7 +571,7 @@ class DesignRanker {
 }  // namespace
 
 std::string_view disqualification_label(DesignFlag flag) {
-  constexpr std::array<std::string_view, 12> kFlagTexts{"",
+  constexpr std::array<std::string_view, 13> kFlagTexts{"",
                                                         "no value",
                                                         "more errors",
                                                         "misses SLO",
@@ -574,12 +582,14 @@ std::string_view disqualification_label(DesignFlag flag) {
                                                         "fails challenge",
                                                         "operation fails",
                                                         "overloaded",
-                                                        "no requests"};
+                                                        "no requests",
+                                                        "migration fails"};
   return kFlagTexts[static_cast<std::size_t>(flag)];
 }
 
 int disqualification_order(DesignFlag flag) {
-  if (flag == DesignFlag::operation_fails || flag == DesignFlag::overloaded)
+  if (flag == DesignFlag::operation_fails || flag == DesignFlag::overloaded ||
+      flag == DesignFlag::migration_fails)
     flag = DesignFlag::no_value;
   return flag == DesignFlag::baseline ? std::numeric_limits<int>::max() : static_cast<int>(flag);
 }

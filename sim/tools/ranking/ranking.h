@@ -17,10 +17,10 @@
 
 // The one rule by which every command ranks designs:
 //
-// 1. Designs that fail a check of design_checks.h are flagged, and come last. Lost data, errors and
-//    growth count only beside a rival with clearly less. A baseline follows them. If the metric is
-//    one operation's, only that operation's errors count. If all are flagged, the closest comes
-//    first.
+// 1. Designs that fail a check of design_checks.h are flagged, and come last. Lost data, errors,
+//    growth and migrations count only beside a rival with clearly less. A baseline follows them. If
+//    the metric is one operation's, only that operation's errors count. If all are flagged, the
+//    closest comes first, or the best by a named metric.
 // 2. The rest are ranked by one metric; see choose_ranking_metric().
 // 3. A difference below `matters` is a tie, which only p99 breaks. If the confidence
 //    interval allows neither a winner nor a tie, the result is inconclusive.
@@ -69,7 +69,8 @@ enum class DesignFlag : std::uint8_t {
   fails_challenge,
   operation_fails,
   overloaded,
-  no_requests
+  no_requests,
+  migration_fails
 };
 /// The label of a disqualification, such as "misses SLO"; empty for `none`.
 std::string_view disqualification_label(DesignFlag flag);
@@ -149,7 +150,7 @@ struct Ranking {
   std::size_t best{};                                     ///< the best of the groups' first designs
   /// Empty without challenges. With them, `groups` has a group for each challenge of each.
   std::vector<Scorecard> scorecards{};
-  std::vector<std::vector<FailedCheck>> failures{};  ///< of each sweep point; empty with challenges
+  std::vector<Judgment> judgments{};  ///< of each sweep point; empty with challenges
 
   /// The index of the sweep point with these values; points.size() if there is none.
   std::size_t index_of(const Selection& values) const {

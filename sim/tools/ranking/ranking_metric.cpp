@@ -27,7 +27,7 @@ bool is_estimate_refuted(const PointRuns& design) {
   const RunRecord& run = *design.runs.front();
   return is_unconfirmed(design, kMaxThroughput) && run.throughput &&
          !run.throughput->omits_events && design.mean(kErrorRate) > kUsualFailures &&
-         design.mean(kOfferedRate) < kConfirmBelow * design.mean(kMaxThroughput);
+         design.mean(kOfferedRate) < kJustBelowBound * design.mean(kMaxThroughput);
 }
 
 bool do_events_raise_p99(const PointRuns& design, const RankingCriteria& criteria) {

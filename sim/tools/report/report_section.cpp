@@ -137,19 +137,29 @@ Json displayed_metrics_json(const Json& points) {
 
 /// A design's entry in `compared`. `metric` is max throughput, or the key "nodes".
 Json design_capacity_estimates_json(const Json& design, const std::string& metric) {
-  const Json& limit = design.at(metric == "nodes" ? "nodes" : "rate_per_s");
+  const Json& limit = design.at(metric == "nodes"                    ? "nodes"
+                                : design.contains("mean_rate_per_s") ? "mean_rate_per_s"
+                                                                     : "rate_per_s");
   const double low = json_number_member(limit, "low");
   const double high = json_number_member(limit, "high");
   const auto estimate = [](const Json& value, double within = NAN) {
     return Json{{"value", value}, {"within", json_of_number(within)}, {"letters", ""}};
   };
-  Json metrics{{metric, estimate(limit.at("value"), metric == "nodes" ? NAN : (high - low) / 2)},
-               {kMaxUtilization, estimate(design.value("hottest_utilisation", Json{}))},
-               {kMeanUtilization, estimate(design.value("live_utilisation",
-                                                        design.value("mean_utilisation", Json{})))},
-               {"headroom", estimate(design.value("headroom", Json{}))}};
-  if (const double headroom = json_number_member(design, "headroom"); std::isfinite(headroom))
-    metrics["headroom"]["text"] = format_percent(headroom);
+  Json metrics{
+      {metric,
+       estimate(limit.at("value"), low < json_number_member(limit, "value") && metric != "nodes"
+                                       ? (high - low) / 2
+                                       : NAN)},
+      {kMaxUtilization, estimate(design.value("hottest_utilisation", Json{}))},
+      {kMeanUtilization,
+       estimate(design.value("live_utilisation", design.value("mean_utilisation", Json{})))}};
+  for (const auto& [member, name] :
+       {std::pair{"load_margin", "load margin"}, {"headroom", "headroom"}}) {
+    const double share = json_number_member(design, member);
+    if (!std::isfinite(share)) continue;
+    metrics[name] = estimate(share);
+    metrics[name]["text"] = format_percent(share);
+  }
   // For nodes, `low` and `high` are the range over the seeds, not a confidence interval.
   if (metric == "nodes" && std::isfinite(high)) {
     metrics[metric]["text"] =
@@ -161,12 +171,12 @@ Json design_capacity_estimates_json(const Json& design, const std::string& metri
 /// What fails beyond the limit of the best design; empty if it is unknown.
 std::string capacity_reason_line(const Json& capacity, bool nodes) {
   const Json& designs = capacity.at("strategies");
-  // Before `best` existed, only the repeated headroom identified that design.
-  const auto has_headroom = [&](const Json& design) {
-    return design.value("headroom", Json{}) == capacity.value("headroom", Json{});
+  // Before `best` existed, only the repeated load margin identified that design.
+  const auto has_load_margin = [&](const Json& design) {
+    return design.value("load_margin", Json{}) == capacity.value("load_margin", Json{});
   };
-  const Json index =
-      capacity.value("best", Json(std::ranges::find_if(designs, has_headroom) - designs.begin()));
+  const Json index = capacity.value(
+      "best", Json(std::ranges::find_if(designs, has_load_margin) - designs.begin()));
   if (!index.is_number() || index.get<std::size_t>() >= designs.size()) return {};
   const Json& best = designs[index.get<std::size_t>()];
   const std::string failure = best.value("breaks_first", "");

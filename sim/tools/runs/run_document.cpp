@@ -15,6 +15,7 @@
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/judged_runs.h"
 #include "sim/tools/runs/demand_document.h"
 #include "sim/tools/runs/event_effects.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
@@ -542,14 +543,14 @@ Document run_summary(const Result& result, std::span<const Expectation> slo, Ver
   for (const SloCheck& check : checks) {
     if (check.met() == checks.front().met()) parts.push_back(check.text());
   }
-  if (checks.empty()) return doc;
-  std::string verdict =
-      (checks.front().met() ? "SLO met: " : "SLO missed: ") + join_with_commas(parts);
-  if (checks.front().met() && run.metrics[kErrorRate] > kUsualFailures &&
-      std::ranges::count(slo, kErrorRate, slo_metric) == 0)
-    verdict += fmt::format("; but {} errors, which the SLO does not bound",
-                           format_percent(run.metrics[kErrorRate]));
-  return doc.summary(verdict);
+  const Judgment verdict =
+      is_study_result(result) ? Judgment{} : judge_runs({.values = {}, .runs = {&run}}, slo);
+  const bool misses_slo = !checks.empty() && !checks.front().met();
+  if (misses_slo || (verdict.holds() && !checks.empty()))
+    return doc.summary((misses_slo ? "SLO missed: " : "SLO met: ") + join_with_commas(parts));
+  if (verdict.holds() || run.measured_no_request()) return doc;
+  return doc.summary("The design fails: " + verdict.reason() +
+                     (checks.empty() ? "" : "; " + join_with_commas(parts)));
 }
 
 std::string run_summary_text(const Result& result, std::span<const Expectation> slo) {

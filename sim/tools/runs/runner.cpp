@@ -12,10 +12,10 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/runs/equal_cells.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/runs/trials.h"
 
 namespace shardsim {
 
@@ -90,10 +90,10 @@ class StoredRuns {
                                .tables = !store_.csv.empty(),
                                .timed = false,
                                .measures_excess_demand = true};
-      if (!store_.equal_cells || options.tables || uses_plugin_in_run(run))
+      if (store_.trials == nullptr || options.tables || uses_plugin_in_run(run))
         return run_point(s, options);
-      return store_.equal_cells->run(s, !config_.notes.inapplicable.contains(record.point),
-                                     options);
+      return result_of_run(s, store_.trials->run_cell(
+                                  s, !config_.notes.inapplicable.contains(record.point), options));
     });
     record.metrics = MetricValues{result.metrics, store_.keep};
     record.config_hash = result.config_hash;
@@ -331,7 +331,11 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
   with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
   with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
   with_metrics.measures_excess_demand = std::ranges::any_of(extra_metrics, is_demand_metric);
-  RunResult result = run_scenario(scenario, with_metrics);
+  return record_of_run(scenario, run_scenario(scenario, with_metrics), extra_metrics);
+}
+
+RunRecord record_of_run(const Scenario& scenario, RunResult result,
+                        const std::vector<std::string>& extra_metrics) {
   MetricValues metrics{RunMetrics::with_demand(std::move(result.metrics), result.demand),
                        extra_metrics};
   metrics.drop_json();

@@ -23,9 +23,9 @@
 namespace shardsim {
 
 struct ConfigFile;
-class EqualCells;
 class KeptResults;
 class ResultFolder;
+class Trials;
 
 struct RunnerProgress {
   std::size_t done{};
@@ -85,8 +85,8 @@ struct ResultStore {
   bool reuse_plugin_runs{};
   /// One per point, for the order of the runs and the progress; empty if unknown.
   std::vector<PointCost> point_costs{};
-  const KeptResults* kept{};                  ///< the results to reuse; may be null
-  std::shared_ptr<EqualCells> equal_cells{};  ///< internal; may be null
+  const KeptResults* kept{};  ///< the results to reuse; may be null
+  Trials* trials{};           ///< internal; may be null
 };
 
 /// The indices into `runs` in the order in which they start: the most expensive first, so that the
@@ -168,6 +168,10 @@ class Runner {
 /// them.
 RunRecord simulate(const Scenario& scenario, const RunOptions& options,
                    const std::vector<std::string>& extra_metrics = {});
+
+/// The record of a finished run, which has no file.
+RunRecord record_of_run(const Scenario& scenario, RunResult result,
+                        const std::vector<std::string>& extra_metrics);
 
 /// Throws the error of a failed run, as UsageError or RunError.
 [[noreturn]] void throw_error(const RunRecord& run);

@@ -20,6 +20,21 @@ bool is_served_above(const RunRecord& record, double limit) {
 
 }  // namespace
 
+MeasuredThroughput FirstSeeds::measure(const std::string& name, std::uint32_t replication,
+                                       const Measure& measure_seed) {
+  std::unique_lock entries_lock{mutex_};
+  Entry& first = entries_[name];
+  entries_lock.unlock();
+  std::unique_lock first_lock{first.mutex};
+  if (!first.result) first.result = measure_seed(0, nullptr);
+  first_lock.unlock();
+  if (replication == 0) return *first.result;
+  MeasuredThroughput result = measure_seed(replication, &*first.result);
+  result.demand.rare_classes = {};
+  for (ResourceDemand& resource : result.demand.resources.values) resource.by_operation_s.clear();
+  return result;
+}
+
 ThroughputNeed throughput_need_of(const ConfigFile& config) {
   if (config.first->challenge.on) return ThroughputNeed::none;
   if (std::ranges::count(config.requested_metrics(), kMaxThroughput) > 0)
@@ -33,13 +48,17 @@ bool skips_max_throughput(const Point& point, ThroughputNeed need) {
   return need == ThroughputNeed::ranking ? point.has_controller : !point.stationary;
 }
 
-MeasuredThroughput measure_design(ThroughputMeter& meter, const ConfigFile& config,
+MeasuredThroughput measure_design(FirstSeeds& meter, const ConfigFile& config,
                                   const DesignMeasurement& wanted, const RunOptions& options) {
-  const LoadProbe probe{config, wanted.first_run};
+  const Point& point = config.points[wanted.first_run];
   const bool omits_events =
-      wanted.need != ThroughputNeed::named && probe.without_events() != nullptr;
+      wanted.need != ThroughputNeed::named && point.has_events && !point.has_controller;
+  const SearchedDesign design{config,
+                              omits_events ? config_without_events(point.config) : point.config};
   MeasuredThroughput measured = meter.measure(
-      wanted.name, omits_events ? *probe.without_events() : probe, wanted.replication, options);
+      wanted.name, wanted.replication, [&](std::uint32_t seed, const MeasuredThroughput* first) {
+        return measure_max_throughput(design, seed, first, options);
+      });
   measured.omits_events = omits_events;
   if (!wanted.chooses_metric || !config.points[wanted.first_run].has_events) return measured;
   Scenario scenario = config.scenario(wanted.first_run);
@@ -50,7 +69,7 @@ MeasuredThroughput measure_design(ThroughputMeter& meter, const ConfigFile& conf
   return measured;
 }
 
-void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::size_t run,
+void add_max_throughput(FirstSeeds& meter, const ConfigFile& config, std::size_t run,
                         std::uint32_t seeds, ThroughputNeed need, RunRecord& record) {
   const Point& point = config.points[run];
   if (!record.metrics.find(kMaxThroughput) || point.closed_loop) return;  // as in a study
@@ -60,7 +79,7 @@ void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::s
   const bool chooses_metric = point.has_events && point.replication == 0 &&
                               config.rank_by.empty() && config.points.size() > config.replications;
   // Dropping the seeds whose estimate is just below the rate would bias the mean.
-  const double tolerance = point.replication > 0 ? kConfirmAbove : 1;
+  const double tolerance = (point.replication > 0 ? kConfirmAbove : 1) / kJustBelowBound;
   const bool estimates = need == ThroughputNeed::column || need == ThroughputNeed::none;
   const auto suffices = [&](const MeasuredThroughput& known) {
     return known.basis != MeasuredThroughput::Basis::estimate ||
@@ -80,7 +99,13 @@ void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::s
     while (values.size() < (point.stationary || need == ThroughputNeed::ranking ? seeds : 1)) {
       const auto seed = static_cast<std::uint32_t>(point.replication + values.size());
       MeasuredThroughput measured;
-      if (estimates) measured = meter.estimate(design, {config, first_run}, seed);
+      if (estimates) {
+        const SearchedDesign searched{config, first_run};
+        measured = meter.measure("estimate of " + design, seed,
+                                 [&](std::uint32_t own, const MeasuredThroughput* first) {
+                                   return estimate_max_throughput(searched, own, first);
+                                 });
+      }
       // A search under the first seed suffices to detect overload, so later seeds stay null.
       if (!suffices(measured) && estimates && (seed > 0 || need == ThroughputNeed::none)) {
         record.metrics.erase(kMaxThroughput);

@@ -37,8 +37,7 @@ class LimitFinder {
       tests_.push_back({.id = id, .needs_full_runs = refuted.contains(id)});
     for (Test& test : tests_) {
       for (const LoadOutcome* trial : trials.known(test.id)) {
-        if (can_bracket(*trial) && !(test.needs_full_runs && trial->is_short()))
-          record(test, *trial);
+        if (can_bracket(*trial) && !(test.needs_full_runs && trial->is_short)) record(test, *trial);
       }
     }
   }
@@ -129,7 +128,7 @@ class LimitFinder {
     if (was_expected && !goal_.is_met_by(trial)) {
       test.needs_full_runs = true;
       std::erase_if(test.seen, [this](const auto& entry) {
-        return entry.second.is_short() && goal_.is_met_by(entry.second);
+        return entry.second.is_short && goal_.is_met_by(entry.second);
       });
     }
     return record(test, trial) && (!test.depends_on_seed || passes_further_seeds(test, value));
@@ -165,7 +164,7 @@ class LimitFinder {
       if (!trial.invalid && !trial.is_skipped)
         samples.push_back({pressure, std::max(goal_.usage_of(trial), kMinUsage),
                            is_capped(trial) || (trial.passes() && trial.demand() > kSaturated),
-                           trial.is_short()});
+                           trial.is_short});
     }
     if (samples.empty()) return HUGE_VAL;
     std::ranges::stable_sort(samples, {}, [this](const Sample& s) {
@@ -267,6 +266,11 @@ class LimitFinder {
     constexpr double kMaxStep = 8;
     constexpr int kMaxDoublings = 4;
     const int low = highest_pass(test);
+    // A node that is never idle and keeps up, as with coalescing, does not show how much more it
+    // takes.
+    if (low >= 0 && test.seen.at(pressure_at(low)).demand() > kSaturated && !axis_.is_capacity &&
+        !bracket_.failed)
+      test.runs = std::max(test.runs, kAimedRuns - 1);
     const int unaimed_runs = ++test.runs - kAimedRuns;
     int aim = position_within(predicted_limit(test));
     if (&test != failed_ || !bracket_.failed) {
@@ -359,7 +363,7 @@ class LimitFinder {
     const bool is_bracketed = bracket_.failed && position_of(*bracket_.failed) == end_;
     if (is_bracketed && !passes(*failed_, position, Evidence::full)) return failed_;
     Test* deciding = find_deciding();
-    for (; own_trial(deciding).is_short(); deciding = find_deciding()) {
+    for (; own_trial(deciding).is_short; deciding = find_deciding()) {
       if (!passes(*deciding, position, Evidence::full)) return deciding;
     }
     const bool is_close = goal_.needs_confirmation(own_trial(deciding));
@@ -394,7 +398,7 @@ Bracket find_limit(const SearchAxis& axis, const SearchGoal& goal,
   std::set<std::size_t> refuted;
   while (true) {
     Bracket found = LimitFinder{axis, goal, tests, refuted, trials}.find();
-    if (!found.failed || !found.failed->is_short() || refuted.contains(found.failed_test))
+    if (!found.failed || !found.failed->is_short || refuted.contains(found.failed_test))
       return found;
     found.failed = trials.at({found.failed_test, found.failed->load});
     if (!goal.is_met_by(*found.failed)) return found;

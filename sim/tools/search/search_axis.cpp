@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "sim/tools/search/cluster_size.h"
 
@@ -37,6 +38,23 @@ SearchAxis rate_axis(double first, double max, double tolerance) {
     if (rate > max) return axis;
     axis.values.push_back(rate);
   }
+}
+
+SearchAxis rate_axis_with_gap(double edge, double gap, double tolerance) {
+  constexpr double kRange = 1000;
+  const auto printed = [](double rate) {
+    const double exponent = std::floor(std::log10(rate)) - 2;
+    const double unit = std::pow(10, std::abs(exponent));
+    return exponent < 0 ? std::floor(rate * unit) / unit : std::floor(rate / unit) * unit;
+  };
+  SearchAxis axis{.first = printed(edge)};
+  for (double rate = edge; rate > edge / kRange;)
+    axis.values.push_back(printed(std::exchange(rate, rate / (1 + tolerance))));
+  std::ranges::reverse(axis.values);
+  for (double rate = edge * std::max(gap, 1 + tolerance); rate < edge * kRange;)
+    axis.values.push_back(printed(std::exchange(rate, rate * (1 + tolerance))));
+  axis.values.erase(std::ranges::unique(axis.values).begin(), axis.values.end());
+  return axis;
 }
 
 SearchAxis strength_axis(double given) {

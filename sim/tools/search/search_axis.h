@@ -21,6 +21,10 @@ SearchAxis count_axis(double min, double max, std::uint32_t unit, double toleran
 /// Whole rates of three digits, as they are printed, from 1/s to `max`.
 SearchAxis rate_axis(double first, double max, double tolerance);
 
+/// Rates of three digits, up to a thousand times above and below `edge`, which is the first. The
+/// next higher one is at least `gap` times that.
+SearchAxis rate_axis_with_gap(double edge, double gap, double tolerance);
+
 /// The round values from a hundredth of a strength to four times it, and that strength.
 SearchAxis strength_axis(double given);
 

@@ -21,9 +21,10 @@ bool SearchGoal::is_met_by(const LoadOutcome& trial) const {
 }
 
 bool SearchGoal::is_decided_by(const LoadOutcome& trial) const {
-  // The confidence interval is that of all resources together.
-  return !trial.is_short() || (trial.metrics->challenge()->decides(1 - headroom.value_or(0)) &&
-                               (only.empty() || trial.passes()));
+  // Only a short run that starts inside its challenge has blind spots. Its confidence interval is
+  // that of all resources together.
+  const std::optional<ChallengeOutcome>& cell = trial.short_cell;
+  return !cell || (cell->decides(1 - headroom.value_or(0)) && (only.empty() || trial.passes()));
 }
 
 double SearchGoal::usage_of(const LoadOutcome& trial) const {

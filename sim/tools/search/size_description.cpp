@@ -43,7 +43,7 @@ void describe_size_limit(const LoadOutcome& failed, double headroom, SizedCluste
   const MetricValues& run = *failed.metrics;
   sized.cost_shares = cost_shares_in(run);
   if (run.needs().has_headroom(headroom)) {
-    sized.limit = run.challenge() == nullptr ? failed.failure : run.challenge()->verdict.cell;
+    sized.limit = failed.brief_failure;
     return;
   }
   const ResourceDescription& resource = description_of(run.needs().highest().resource);

@@ -5,7 +5,7 @@ namespace shardsim {
 const LoadOutcome& TrialStore::at(const TrialRequest& request) {
   const std::tuple key{request.test, request.seed, request.value};
   const auto stored = outcomes_.find(key);
-  if (stored != outcomes_.end() && (request.may_be_short || !stored->second.is_short()))
+  if (stored != outcomes_.end() && (request.may_be_short || !stored->second.is_short))
     return stored->second;
   return outcomes_.insert_or_assign(key, run_(request)).first->second;
 }

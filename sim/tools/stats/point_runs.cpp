@@ -59,8 +59,8 @@ Series PointRuns::series(const std::string& metric_name) const {
 }
 
 bool is_unconfirmed(const PointRuns& point, const std::string& metric) {
-  const bool is_limit = metric == kMaxThroughput ||
-                        (metric == kServingNodes && point.runs.front()->errors_at_low_load);
+  const bool is_limit =
+      metric == kMaxThroughput || (metric == kServingNodes && point.runs.front()->is_at_limit);
   return is_limit && std::ranges::any_of(point.runs, [](const RunRecord* run) {
            return run->throughput && run->throughput->basis == MeasuredThroughput::Basis::estimate;
          });

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "sim/config/readable.h"
+#include "sim/scenario/challenge_bounds.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -22,6 +23,8 @@ std::string slo_metric(const Expectation& condition) {
   return condition.metric == kFailedShare ? kErrorRate : condition.metric;
 }
 
+namespace {
+
 MeasuredBound measured_bound_of(const Expectation& condition, double value) {
   return {.label = condition.metric,
           .metric = slo_metric(condition),
@@ -29,6 +32,33 @@ MeasuredBound measured_bound_of(const Expectation& condition, double value) {
           .limit = slo_bound(condition),
           .value = value};
 }
+
+}  // namespace
+
+Goal goal_of(std::span<const Expectation> slo) {
+  Goal goal;
+  for (const Expectation& part : slo) {
+    const std::string metric = slo_metric(part);
+    goal.slo.push_back(bound_on(metric, declared_metric(metric).value_or(MetricName{}),
+                                metric_label(metric), part.at_most.has_value(), slo_bound(part)));
+  }
+  return goal;
+}
+
+Numbers bounded_metrics_of(std::span<const Expectation> slo, const PointRuns& point) {
+  Numbers metrics;
+  for (const Expectation& part : slo) {
+    const std::string metric = slo_metric(part);
+    metrics[metric] = mean_slo_metric_value(part, point);
+    const std::string offered =
+        fmt::format("/metrics/ops/{}/offered", operation_of_bounded_metric(metric));
+    for (const std::string& beside : {offered, estimate_marker_of(metric)})
+      metrics[beside] = point.mean(beside);
+  }
+  return metrics;
+}
+
+bool SloCheck::met() const { return is_skipped || measured_bound_of(*part, value).is_met(); }
 
 double mean_slo_metric_value(const Expectation& condition, const PointRuns& point) {
   const double value = point.mean(slo_metric(condition));
@@ -68,6 +98,7 @@ std::string SloCheck::text() const {
   const char* sign = met() == part->at_most.has_value() ? "<" : ">";
   if (value == slo_bound(*part)) sign = "=";
   const std::string label = metric_label(slo_metric(*part));
+  if (is_skipped) return label + " does not apply";
   if (std::isnan(value)) return label + " not measured";
   return fmt::format("{} {} {} {}{}", label, format_table_value(part->metric, value), sign,
                      readable_bound(part->metric, slo_bound(*part)),
@@ -79,7 +110,15 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   for (const Expectation& part : slo) {
     const double value = mean_slo_metric_value(part, point);
     const double usage = measured_bound_of(part, value).usage();
-    checks.push_back({&part, value, std::isnan(usage) ? HUGE_VAL : usage});
+    const bool is_skipped =
+        !(value > 0) &&
+        judge({.metrics = bounded_metrics_of({&part, 1}, point)}, goal_of({&part, 1}))
+            .bounds.empty();
+    checks.push_back({&part, value,
+                      is_skipped          ? 0
+                      : std::isnan(usage) ? HUGE_VAL
+                                          : usage,
+                      is_skipped});
   }
   std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);
   return checks;
@@ -94,14 +133,6 @@ std::string describe_slo_met(const Expectation& condition) {
   return fmt::format("{} is {} {}{}", metric_prose_name(condition.metric), words,
                      readable_metric(condition.metric, bound),
                      condition.assumed.empty() ? "" : " (" + condition.assumed + ")");
-}
-
-std::string describe_slo_breach(const Expectation& condition) {
-  const double bound = slo_bound(condition);
-  if (condition.metric == kFailedShare) return readable_percent(bound) + " of the requests fail";
-  return fmt::format("{} {} {}", metric_prose_name(condition.metric),
-                     condition.at_most ? "reaches" : "falls to",
-                     readable_metric(condition.metric, bound));
 }
 
 }  // namespace shardsim

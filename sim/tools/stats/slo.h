@@ -19,8 +19,9 @@ double measured_slo_metric_value(const Expectation& condition, const MetricValue
 /// Its mean over the seeds. NaN also for a capped demand, which cannot prove an upper bound.
 double mean_slo_metric_value(const Expectation& condition, const PointRuns& point);
 
-/// A condition with its measured value, for failed_checks().
-MeasuredBound measured_bound_of(const Expectation& condition, double value);
+Goal goal_of(std::span<const Expectation> slo);
+/// What judge() needs of a point for these bounds; see Measurement::metrics.
+Numbers bounded_metrics_of(std::span<const Expectation> slo, const PointRuns& point);
 
 /// The value of a run relative to the bound: above 1, the part is missed. An infinite or missing
 /// value gives at least 20, and more with an error rate above 2%, so that a search still sees
@@ -31,8 +32,9 @@ double slo_value_to_bound_ratio(const Expectation& condition, const MetricValues
 struct SloCheck {
   const Expectation* part{};
   double value{};
-  double usage{};  ///< the value relative to the bound
-  bool met() const { return measured_bound_of(*part, value).is_met(); }
+  double usage{};     ///< the value relative to the bound
+  bool is_skipped{};  ///< it bounds an operation, a lag or a move that the runs lack
+  bool met() const;
   std::string text() const;  ///< "get p99 4.28ms < 15ms"
 };
 /// Checks each SLO condition at a sweep point; the worst result comes first.
@@ -45,7 +47,5 @@ std::string slo_list_text(std::span<const Expectation> slo);
 std::string slo_text(const Expectation& condition);  ///< "get p99 < 20ms"
 /// "the p99 latency of get is at most 20.0ms"
 std::string describe_slo_met(const Expectation& condition);
-/// "the p99 latency of get reaches 20.0ms"
-std::string describe_slo_breach(const Expectation& condition);
 
 }  // namespace shardsim

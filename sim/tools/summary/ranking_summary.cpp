@@ -163,7 +163,7 @@ class RankingWriter {
     if (designs.empty()) return;
     const auto with_reasons = [&](std::size_t d) {
       std::vector<std::string> reasons;
-      for (const FailedCheck& failed : r_.failures[d]) reasons.push_back(failed.reason);
+      for (const FailedCheck& failed : r_.judgments[d].failed) reasons.push_back(failed.reason);
       return fmt::format("{} ({})", design_label(d), join_with_commas(reasons));
     };
     add_line(
@@ -194,6 +194,7 @@ class RankingWriter {
     }
     write_failed_checks(group, DesignFlag::operation_fails, "An operation fails");
     write_failed_checks(group, DesignFlag::overloaded, "Overloaded");
+    write_failed_checks(group, DesignFlag::migration_fails, "A migration fails");
     const auto label = [&](std::size_t design) { return design_label(design); };
     if (const Designs d = designs_disqualified_for(group, DesignFlag::loses_data); !d.empty())
       add_line("More data lost, so ranked last: " + format_design_list(d, label));

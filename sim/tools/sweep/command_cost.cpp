@@ -17,7 +17,6 @@
 #include "sim/tools/advise/advise.h"
 #include "sim/tools/breakeven/breakeven.h"
 #include "sim/tools/capacity/capacity.h"
-#include "sim/tools/capacity/challenge_trials.h"
 #include "sim/tools/config/schema_cost.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/scorecard/runs/challenge_runs.h"

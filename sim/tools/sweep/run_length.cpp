@@ -66,7 +66,7 @@ double smallest_tail_share(const ConfigFile& config) {
 double queue_filling_time_s(const Scenario& scenario, const Pilot& pilot) {
   if (pilot.max_utilization() < kNearSaturation) return 0;
   double wait_s = seconds(scenario.clients.timeout) * (scenario.clients.retries + 1.0);
-  if (pilot.max_throughput() == pilot.servers.max_throughput())
+  if (pilot.max_throughput() == pilot.limit_of(ResourceKind::cpu))
     wait_s = std::min(wait_s, pilot.full_queue_s);
   return wait_s / std::max(pilot.max_utilization() - 1, kAssumedOverload);
 }

@@ -8,17 +8,18 @@
 
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/assessment/uneven_domains_warning.h"
 #include "sim/tools/config/schema_cost.h"
-#include "sim/tools/runs/equal_cells.h"
 #include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"
 #include "sim/tools/scorecard/runs/challenge_runs.h"
 #include "sim/tools/scorecard/runs/growth_limit.h"
 #include "sim/tools/scorecard/runs/hot_key_in_outage.h"
 #include "sim/tools/scorecard/runs/seed_checks.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/max_rate.h"
 #include "sim/tools/sweep/search_cost.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_document.h"
@@ -42,7 +43,7 @@ std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
 }
 
 ResultStore make_result_store(const ConfigFile& config, const SweepOptions& options,
-                              ResultFolder& owner, ThroughputMeter& meter) {
+                              ResultFolder& owner, FirstSeeds& meter) {
   const ThroughputNeed need = throughput_need_of(config);
   std::vector<std::string> keep = metrics_to_keep_in_memory(config);
   // To save memory, only the first seeds keep what explains a ranking.
@@ -73,23 +74,22 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .first_run = options.first_run,
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs,
           .point_costs = options.point_costs,
-          .kept = &owner.stored(),
-          .equal_cells = config.challenges.empty() ? nullptr : std::make_shared<EqualCells>()};
+          .kept = &owner.stored()};
 }
 
 /// Executes the runs of a part, by default all. The progress
 /// expects `passes` times as many runs.
-std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
-                                    const ConfigFile& config, const SweepOptions& options,
-                                    ResultFolder& folder, const SweepPart& part = {},
-                                    std::uint32_t passes = 1) {
+std::vector<RunRecord> execute_runs(Runner& runner, FirstSeeds& meter, const ConfigFile& config,
+                                    const SweepOptions& options, ResultFolder& folder,
+                                    const SweepPart& part = {}, std::uint32_t passes = 1) {
   std::vector<std::size_t> runs;
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   runner.plan_runs(static_cast<double>(runs.size() * passes));
-  const ResultStore store = make_result_store(config, options, folder, meter);
-  return config.challenges.empty()
-             ? runner.run(config, runs, store)
-             : execute_challenge_runs(runner, config, runs, store, options.so_far);
+  ResultStore store = make_result_store(config, options, folder, meter);
+  if (config.challenges.empty()) return runner.run(config, runs, store);
+  Trials cells;
+  store.trials = &cells;
+  return execute_challenge_runs(runner, config, runs, store, options.so_far);
 }
 
 /// An expectation without a design covers all that the config inherits, also those that a release
@@ -128,19 +128,29 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
   }
 }
 
-/// These runs have no files.
-void add_further_runs_of_verdict(const ConfigFile& config, std::uint32_t jobs, SweepResult& sweep) {
+void add_further_trials_of_verdict(const ConfigFile& config, const SweepOptions& options,
+                                   SweepResult& sweep) {
+  // A plug-in's program may have changed since.
+  const bool is_kept = std::ranges::none_of(config.points, [&](const Point& point) {
+    return uses_any_plugin(point.config, *config.registries);
+  });
+  Trials trials;
+  if (is_kept && !options.fresh) trials.load(options.folder);
   for (;;) {
     const RankedSweep ranked{config, sweep};
-    SeedChecks checks = check_close_recommendations(config, ranked.ranking, jobs);
+    SeedChecks checks = check_close_recommendations(config, ranked.ranking, trials, options.jobs);
     if (!checks.empty()) {
       sweep.seed_checks.merge(checks);
       continue;
     }
-    sweep.breaking_point = find_breaking_point(config, ranked.ranking, jobs);
-    sweep.growth_limit = find_growth_limit(config, ranked.ranking, jobs);
-    sweep.hot_key_in_outage = test_hot_key_in_outage(config, ranked.ranking);
-    return;
+    sweep.breaking_point = find_breaking_point(config, ranked.ranking, trials, options.jobs);
+    sweep.growth_limit = find_growth_limit(config, ranked.ranking, trials, options.jobs);
+    sweep.hot_key_in_outage = test_hot_key_in_outage(config, ranked.ranking, trials);
+    break;
+  }
+  try {
+    if (is_kept) trials.save(options.folder);
+  } catch (const RunError&) {  // the summary reports a folder that can't be written
   }
 }
 
@@ -213,7 +223,10 @@ class GrowingSweep {
       if (throughput_need_of(config_) != ThroughputNeed::column)
         requests += run.throughput->requests;
     }
-    return planned_seeds(points_, requests, has_fewest_seeds, options_.budget);
+    std::vector<std::uint32_t> looks =
+        planned_seeds(points_, requests, has_fewest_seeds, options_.budget);
+    if (config_.notes.is_quick) looks.resize(1);
+    return looks;
   }
 
   /// Returns false if longer runs are needed.
@@ -292,7 +305,7 @@ class GrowingSweep {
   ResultFolder& folder_;
   const std::size_t points_{config_.points.size()};
   Runner runner_{{.jobs = options_.jobs, .progress = options_.progress}};
-  ThroughputMeter meter_;
+  FirstSeeds meter_;
   SweepResult sweep_;
   double pass_requests_{};  ///< of one run of every point
   std::vector<ShortRunError> errors_;
@@ -302,7 +315,7 @@ class GrowingSweep {
 
 void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t run,
                                          RunRecord& record) {
-  ThroughputMeter meter;
+  FirstSeeds meter;
   if (throughput_need_of(config) == ThroughputNeed::named) {
     add_max_throughput(meter, config, run, 1, ThroughputNeed::named, record);
     return;
@@ -340,10 +353,10 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   check_sweep_tables(config, options.csv, options.outputs);
   ResultFolder folder{options.folder, config, options.outputs};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  ThroughputMeter meter;
+  FirstSeeds meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
-  if (!config.challenges.empty()) add_further_runs_of_verdict(config, options.jobs, sweep);
+  if (!config.challenges.empty()) add_further_trials_of_verdict(config, options, sweep);
   check_expectations_and_write_summary(config, sweep, options, folder);
   return sweep;
 }
@@ -353,7 +366,7 @@ std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const Sweep
   check_sweep_tables(config, options.csv, options.outputs);
   ResultFolder folder{options.folder, config, options.outputs, ResultFolder::Share::part};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  ThroughputMeter meter;
+  FirstSeeds meter;
   return execute_runs(runner, meter, config, options, folder, part);
 }
 

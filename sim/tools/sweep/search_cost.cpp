@@ -8,8 +8,7 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin.h"
-#include "sim/tools/capacity/challenge_trials.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/max_rate.h"
 #include "sim/tools/settings/schema_settings.h"
 
 namespace shardsim {
@@ -56,15 +55,16 @@ double reads_to_fill(const JsonValue& cache, const Scenario& scenario, double re
 }
 
 /// `fixed_rate` replaces the predicted limit as the rate of the trials.
-SearchSteps search_steps(const ConfigFile& config, std::size_t run, const LoadTest& test,
-                         const RequestDemand& demand, std::optional<Rate> fixed_rate = {}) {
+SearchSteps search_steps(const ConfigFile& config, std::size_t run, const SearchedDesign& design,
+                         bool has_slo, const RequestDemand& demand,
+                         std::optional<Rate> fixed_rate = {}) {
   const auto scenario = config.known_scenario(run);
   const double adapts_s =
       seconds(scenario->system_part<RunEstimates>().sample_rules(false).adapts_in);
   const JsonValue* cache = mitigation_of_kind(config.points[run], "front_cache");
   const bool absorbs_reads =
       cache != nullptr || mitigation_of_kind(config.points[run], "coalescing") != nullptr;
-  double rate = test.probe->bound(demand);
+  double rate = design.bound(demand);
   // Mitigations even out the load, but the pilot run ends before they act.
   if (const double even_rate = 1 / demand.resources[ResourceKind::cpu].mean_s;
       std::isfinite(even_rate) && (absorbs_reads || adapts_s > 0))
@@ -73,7 +73,11 @@ SearchSteps search_steps(const ConfigFile& config, std::size_t run, const LoadTe
   const double fill_s = cache == nullptr ? 0
                                          : reads_to_fill(*cache, *scenario, rate * adapts_s) *
                                                kReferenceSecondsPerEvent;
-  const double trial_s = test.cpu_s_of_run(rate, demand);
+  const Scenario trial =
+      plan_trial(design, {.rate = rate}, demand, {.measures_tail = has_slo}).scenario;
+  const double trial_s = design.request_rate({.rate = rate}) *
+                         seconds(trial.duration - trial.fills_caches.value().at) *
+                         demand.events_per_request * kReferenceSecondsPerEvent;
   const double max_demand_s = demand.max_events * kReferenceSecondsPerEvent;
   SearchSteps steps{.trial_s = trial_s + fill_s,
                     .estimate_s = std::min(0.3 * trial_s, 0.4 * max_demand_s) + fill_s,
@@ -129,17 +133,16 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
   if (!estimate.pilot.demand || point.closed_loop || !(searches || has_today)) return 0;
   try {
     const bool omits_events = point.has_events && need == ThroughputNeed::ranking;
-    const LoadProbe probe{omits_events ? config_without_events(point.config) : point.config,
-                          config.file, config.folder, *config.registries};
+    const SearchedDesign design{config,
+                                omits_events ? config_without_events(point.config) : point.config};
     const RequestDemand& demand = *estimate.pilot.demand;
     if (!std::isfinite(demand.bound())) return 0;
-    const SearchSteps steps = search_steps(config, run, {.probe = &probe}, demand);
+    const SearchSteps steps = search_steps(config, run, design, false, demand);
     double cpu_s = searches ? mean_search_s(config, point, steps) : 0;
     if (searches && may_exceed_bound(*config.known_scenario(run), estimate.pilot)) {
       // The first seed's search climbs from the bound to about an even load, and then bisects.
       const Rate even{estimate.pilot.rate / estimate.pilot.mean_utilization()};
-      cpu_s += 2 * kRunsPerSearch *
-               search_steps(config, run, {.probe = &probe}, demand, even).trial_s /
+      cpu_s += 2 * kRunsPerSearch * search_steps(config, run, design, false, demand, even).trial_s /
                first_seed_count(config);
     }
     if (has_today) cpu_s += kOptionsBesideTodaysServer * steps.first_seed_s / config.replications;
@@ -154,32 +157,35 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
 double estimate_capacity_search_cpu_s(const ConfigFile& config, std::size_t run,
                                       const RunEstimate& estimate, const CapacityOptions& options) {
   if (!estimate.pilot.demand || !std::isfinite(estimate.pilot.demand->bound())) return 0;
-  const double seeds = options.seeds;
   if (config.first->challenge.on) {
+    const double seeds = options.seeds;
     // The search runs each challenge once at the configured load. It then bisects the load in the
     // tightest challenge alone, and confirms the result in every challenge under every seed.
     constexpr double kTypicalHeadroom = 1.5;
     const double load = options.rate ? options.rate->per_second / std::max(estimate.pilot.rate, 1.0)
                                      : kTypicalHeadroom;
     const double challenges = std::max(static_cast<double>(config.challenges.size()), 1.0);
-    if (is_quick_sizing(config, options)) return estimate.reference_s * load;
+    if (config.notes.is_quick) return estimate.reference_s * load;
     const double searches = options.rate ? 2 : 1;  // for the minimum size, and that with headroom
     return estimate.reference_s / seeds *
            (1 + searches * load * (seeds + kRunsPerSearch / challenges));
   }
   try {
+    const double seeds = options.rate ? options.seeds : options.ranking_seeds;
     constexpr double kTrialsPerSeed = 2.5;
     constexpr double kFurtherTrials = 4;
     constexpr double kFurtherDemands = 20;
-    const LoadProbe probe{config, run};
-    const SearchSteps steps = search_steps(config, run, {.probe = &probe, .slo = options.objective},
+    const SearchedDesign design{config, run};
+    const SearchSteps steps = search_steps(config, run, design, !options.objective.empty(),
                                            *estimate.pilot.demand, options.rate);
     // If the bound is confirmed, only the first seed needs more than its demand.
-    const bool has_bound =
-        probe.is_stationary() && options.objective.empty() && !options.rate && !options.spare.any();
+    const bool has_bound = design.course().is_steady && options.objective.empty() &&
+                           !options.rate && !options.spare.any();
     const double answer_s = has_bound ? steps.mean_over(seeds) : kTrialsPerSeed * steps.trial_s;
-    if (!options.explain || run > 0) return answer_s;
-    return answer_s + (kFurtherTrials * steps.trial_s + kFurtherDemands * steps.estimate_s) / seeds;
+    const double further_s = options.explain && run == 0 ? kFurtherTrials * steps.trial_s +
+                                                               kFurtherDemands * steps.estimate_s
+                                                         : 0;
+    return (seeds * answer_s + further_s) / options.seeds;
   } catch (const UsageError&) {  // a closed loop
     return 0;
   }

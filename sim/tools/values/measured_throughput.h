@@ -10,16 +10,18 @@
 
 namespace shardsim {
 
-/// The rates of the trials that confirm a bound, as multiples of it.
-inline constexpr double kConfirmBelow = 0.93;
+/// The highest multiple of the bound that a long run sustains: two standard errors below it.
+inline constexpr double kJustBelowBound = 1 - 2 * kDemandPrecision;
+/// A trial at this multiple of that rate must fail. Between the two, no affordable trial can tell a
+/// slight overload from chance.
 inline constexpr double kConfirmAbove = 1.1;
 
 /// The max throughput of a design under one seed, and what it rests on.
 struct MeasuredThroughput {
   enum class Basis : std::uint8_t {
-    estimate,   ///< the bound from the demand, which no run has confirmed
-    confirmed,  ///< that bound, confirmed by a run on either side under the design's first seed
-    searched,   ///< a rate between a passing and a failing run under this seed
+    estimate,   ///< just below the bound from the demand, which no run has confirmed
+    confirmed,  ///< that rate, confirmed by a run on either side under the design's first seed
+    searched,   ///< the passing end of a bracket under this seed
   };
   double rate{NAN};  ///< in requests/s; NaN if all rates fail, or none does
   Basis basis{};
@@ -30,8 +32,8 @@ struct MeasuredThroughput {
   bool omits_events{};  ///< the config has events or faults, which the measurement left out
   /// The p99 of the configured run without its events and faults; NaN unless it chooses the metric.
   double p99_us_without_events{NAN};
-  /// The measurement without the events, if this one has them and started from it. Not stored.
-  std::shared_ptr<const MeasuredThroughput> without_events{};
+  /// Full trials have contradicted short ones, so later seeds need full ones too. Not stored.
+  bool needs_full_trials{};
 };
 
 /// "rare, expensive post requests"

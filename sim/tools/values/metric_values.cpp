@@ -9,6 +9,7 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/metrics/utilization_levels.h"
+#include "sim/metrics/window_metrics.h"
 #include "sim/scenario/resources.h"
 #include "sim/tools/values/hot_key_metrics.h"
 
@@ -149,6 +150,8 @@ MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::strin
 }
 
 void MetricValues::read_challenge(const nlohmann::ordered_json& metrics) {
+  if (std::optional<Measurement> seen = window_measurement_of(metrics))
+    window_ = std::make_shared<const Measurement>(std::move(*seen));
   std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics);
   if (!outcome) return;
   if (!metrics.contains("demand")) {

@@ -21,6 +21,7 @@
 namespace shardsim {
 
 struct ChallengeOutcome;
+struct Measurement;
 
 /// Whether a peak CPU utilization exceeds the max by more than chance does under a steady load.
 constexpr bool is_distinct_peak(double peak, double max) { return peak - max >= 0.1; }
@@ -65,9 +66,12 @@ class MetricValues {
   const std::vector<Problem>& warnings() const { return warnings_; }
   /// Null if the run had no challenge. keep_only() keeps it.
   const ChallengeOutcome* challenge() const { return challenge_.get(); }
+  /// What `metrics.checks` has stored; null in a challenge. keep_only() keeps it.
+  const Measurement* window() const { return window_.get(); }
   /// keep_only() keeps them.
   const ResourceNeeds& needs() const { return needs_; }
-  /// Sets challenge() from a result's `metrics`, for an object that was built from numbers.
+  /// Sets challenge() and window() from a result's `metrics`, for an object that was built from
+  /// numbers.
   void read_challenge(const nlohmann::ordered_json& metrics);
 
   void set(const std::string& path, double value) { numbers_[path] = value; }
@@ -82,6 +86,7 @@ class MetricValues {
   std::shared_ptr<const RunMetrics> source_;
   std::vector<Problem> warnings_;
   std::shared_ptr<const ChallengeOutcome> challenge_;
+  std::shared_ptr<const Measurement> window_;
   ResourceNeeds needs_;
 };
 

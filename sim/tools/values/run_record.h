@@ -55,9 +55,7 @@ struct RunRecord {
   Numbers short_run_bias{};
   /// What the first of `max_throughputs` rests on; may be null.
   std::shared_ptr<const MeasuredThroughput> throughput{};
-  /// For a run at a design's limit, whose errors depend on the search's tolerance: the error rate
-  /// at low load. It stands in for the run's own where designs are flagged.
-  std::optional<double> errors_at_low_load{};
+  bool is_at_limit{};  ///< it stands for the limit that a search has found, or for none
   bool is_screened{};  ///< a short run stands for the cell; see make_short_run()
 
   bool has_metrics() const { return status == RunStatus::ok || status == RunStatus::not_saved; }

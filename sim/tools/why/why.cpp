@@ -11,7 +11,7 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/assessment/assessment_output.h"
-#include "sim/tools/capacity/challenge_trials.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/demand_text.h"

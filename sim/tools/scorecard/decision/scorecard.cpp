@@ -160,8 +160,7 @@ bool ScorecardCell::is_overloaded() const {
 bool ScorecardCell::has_errors_on_any_hardware() const {
   if (state != State::fails || needs.is_independent_of_hardware(needs.highest().resource))
     return false;
-  const Observations seen{.bounds = run->metrics.challenge()->bounds};
-  return needs.remaining_errors > seen.allowed_error_rate();
+  return needs.remaining_errors > Goal{run->metrics.challenge()->bounds}.allowed_error_rate();
 }
 
 bool ScorecardCell::lacks_only_hardware() const {

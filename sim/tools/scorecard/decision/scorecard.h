@@ -68,7 +68,7 @@ struct ScorecardCell {
   enum class State : std::uint8_t {
     skipped,  ///< not run, because the design fails under normal load
     holds,
-    undecided,  ///< by a short run
+    undecided,  ///< by a short run, or since a bounded metric was not measured
     no_result,  ///< a run ended with an error
     fails
   };
@@ -151,7 +151,7 @@ struct Scorecard {
   std::optional<std::size_t> simplest_for_weaker_challenges() const;
 };
 
-/// The cell of one run, with the verdict that judge_challenge() has stored in it.
+/// The cell of one run, with the verdict that judge() has stored in it.
 ScorecardCell judge_challenge_run(const RunRecord& run, double headroom = kWantedHeadroom);
 
 /// What a config adds to the rule.

@@ -11,12 +11,13 @@
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/demand_estimator.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/scorecard/runs/cell_config.h"
-#include "sim/tools/scorecard/runs/cell_trial.h"
 #include "sim/tools/search/find_limit.h"
+#include "sim/tools/search/load_outcome.h"
 
 namespace shardsim {
 
@@ -24,8 +25,9 @@ namespace {
 
 class BreakingPointSearch {
  public:
-  BreakingPointSearch(const ConfigFile& config, const Scorecard& card, const ScoredDesign& design)
-      : config_(config), card_(card), design_(design) {}
+  BreakingPointSearch(const ConfigFile& config, const Scorecard& card, const ScoredDesign& design,
+                      Trials& trials)
+      : config_(config), card_(card), design_(design), trials_(trials) {}
 
   struct HighestStrength {
     double value{};  ///< 0 if none holds
@@ -93,8 +95,7 @@ class BreakingPointSearch {
 
   /// With stated seeds, that of the worst.
   LoadOutcome stored_trial(std::size_t challenge, double value) const {
-    return trial_of_cell(
-        std::make_shared<const MetricValues>(design_.cells[challenge].run->metrics), value);
+    return outcome_of_run(design_.cells[challenge].run->metrics, value);
   }
 
   /// A `node_rate` is that of the config's cores, which keep their speed.
@@ -117,12 +118,12 @@ class BreakingPointSearch {
 
   /// In the returned store, a test's index is that of a challenge in the scorecard.
   TrialStore trials_with(const Assignments& assignments) const {
-    return TrialStore{[this, assignments](TrialRequest request) -> LoadOutcome {
-      request.may_be_short = request.may_be_short && is_worth_a_short_run(request.test);
+    return TrialStore{[this, assignments](const TrialRequest& request) -> LoadOutcome {
       try {
         const CellOfConfig cell{design_.values, card_.challenges[request.test], request.seed};
-        return run_cell_as_trial(config_of_cell(config_, cell, assignments(request.value)),
-                                 request);
+        ConfigFile changed = config_of_cell(config_, cell, assignments(request.value));
+        if (request.may_be_short && is_worth_a_short_run(request.test)) make_short_run(changed, 0);
+        return outcome_of_run(trials_.run(changed.scenario(0)).metrics, request.value);
       } catch (const UsageError& e) {  // such as a share above 100%
         return {.load = request.value, .failure = e.what(), .invalid = true};
       }
@@ -132,6 +133,7 @@ class BreakingPointSearch {
   const ConfigFile& config_;
   const Scorecard& card_;
   const ScoredDesign& design_;
+  Trials& trials_;
   const SearchGoal goal_{.headroom = config_.notes.headroom,
                          .seeds = config_.replications,
                          .confirms = config_.notes.confirms_close_answers()};
@@ -163,7 +165,7 @@ bool is_whole_scorecard(const ConfigFile& config, const Ranking& ranking) {
 }
 
 std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const Ranking& ranking,
-                                                 std::uint32_t jobs) {
+                                                 Trials& trials, std::uint32_t jobs) {
   if (!is_whole_scorecard(config, ranking)) return {};
   const Scorecard& card = ranking.scorecards[0];
   const std::optional<std::size_t> rival = card.simplest_for_weaker_challenges();
@@ -172,7 +174,7 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
   const std::vector<std::size_t> challenges = challenges_to_vary(design);
   if (challenges.empty()) return {};
 
-  const BreakingPointSearch search{config, card, design};
+  const BreakingPointSearch search{config, card, design, trials};
   BreakingPoint point{design.values};
   std::vector<BreakingPointSearch::HighestStrength> highest(challenges.size());
   std::vector<RunRequest> requests;

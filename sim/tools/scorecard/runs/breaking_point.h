@@ -5,6 +5,7 @@
 
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/ranking/ranking.h"
+#include "sim/tools/runs/trials.h"
 
 namespace shardsim {
 
@@ -12,7 +13,7 @@ namespace shardsim {
 /// rival suffices. Without such a rival, it raises the first workload challenge of the recommended
 /// design. Nullopt for a selection, for several scorecards, and if nothing helps.
 std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const Ranking& ranking,
-                                                 std::uint32_t jobs);
+                                                 Trials& trials, std::uint32_t jobs);
 
 /// Whether the ranking is one scorecard with all its cells, whose verdict gets further runs.
 bool is_whole_scorecard(const ConfigFile& config, const Ranking& ranking);

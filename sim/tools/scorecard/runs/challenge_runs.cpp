@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/scorecard/decision/scorecard.h"
-#include "sim/tools/scorecard/runs/short_runs.h"
 
 namespace shardsim {
 
@@ -162,12 +162,13 @@ class ScorecardRuns {
     }
   }
 
-  /// Leaves out the cells that have a full result, or that an expectation needs in full.
+  /// Leaves out the cells that an expectation needs in full. A stored full result replaces no short
+  /// run, so that the results do not depend on earlier commands.
   void execute_short(Runs runs) {
     std::erase_if(runs, [this](std::size_t run) {
       return records_.contains(run) ||
              is_selected_by_expectation(config_, config_.points[run].values) ||
-             has_stored_result(config_, run, store_) || !make_short_run(*shortened_, run) ||
+             !make_short_run(*shortened_, run) ||
              (store_.read_only && !has_stored_result(*shortened_, run, store_));
     });
     execute_in_order(*shortened_, runs);

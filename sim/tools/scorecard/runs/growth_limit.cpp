@@ -12,11 +12,11 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"
-#include "sim/tools/scorecard/runs/cell_config.h"
 
 namespace shardsim {
 
@@ -64,12 +64,13 @@ bool saves_work_under_load(const Scenario& scenario, const MetricValues& run) {
 class GrowthSearch {
  public:
   GrowthSearch(const ConfigFile& config, const Scorecard& card, std::size_t normal_point,
-               std::uint32_t jobs)
+               Trials& trials, std::uint32_t jobs)
       : config_(config),
         card_(card),
         design_(card.designs[card.chosen]),
         scenario_(config.scenario(normal_point)),
         rate_(scalable_rate_of(config, normal_point)),
+        trials_(trials),
         runner_(RunnerOptions{.jobs = jobs}) {}
 
   std::optional<GrowthLimit> lowest_limit_in(const std::vector<std::size_t>& challenges) {
@@ -107,8 +108,8 @@ class GrowthSearch {
         config_of_cell(config_, {design_.values, card_.challenges[challenge]},
                        grow_weakest_class(cluster, nodes_ - cluster.nodes), values));
     return {.id = fmt::format("{} on {} nodes at {}x", challenge, nodes_, load_factor),
-            .run = [config](const RunOptions& /*options*/) {
-              return simulate(config->scenario(0), {});
+            .run = [this, config](const RunOptions& /*options*/) {
+              return trials_.run(config->scenario(0), false);
             }};
   }
 
@@ -178,6 +179,7 @@ class GrowthSearch {
   const ScoredDesign& design_;
   const Scenario scenario_;
   const std::optional<ScalableRate> rate_;
+  Trials& trials_;
   Runner runner_;
   std::uint32_t nodes_{};  ///< of the last request
 };
@@ -185,7 +187,7 @@ class GrowthSearch {
 }  // namespace
 
 std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ranking& ranking,
-                                             std::uint32_t jobs) {
+                                             Trials& trials, std::uint32_t jobs) {
   if (!is_whole_scorecard(config, ranking) || !ranking.scorecards[0].recommends()) return {};
   const Scorecard& card = ranking.scorecards[0];
   const ScoredDesign& design = card.designs[card.chosen];
@@ -198,7 +200,7 @@ std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ran
   for (std::size_t c = 0; c < card.challenges.size(); ++c) {
     if (!point_of(config, design.cells[c]).has_events) challenges.push_back(c);
   }
-  return GrowthSearch{config, card, normal, jobs}.lowest_limit_in(challenges);
+  return GrowthSearch{config, card, normal, trials, jobs}.lowest_limit_in(challenges);
 }
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/ranking/ranking.h"
+#include "sim/tools/runs/trials.h"
 
 namespace shardsim {
 
@@ -12,6 +13,6 @@ namespace shardsim {
 /// load. A demand that this hardly lowers gives the limit. Nullopt if no limit is near, on a large
 /// cluster, and unless is_whole_scorecard().
 std::optional<GrowthLimit> find_growth_limit(const ConfigFile& config, const Ranking& ranking,
-                                             std::uint32_t jobs);
+                                             Trials& trials, std::uint32_t jobs);
 
 }  // namespace shardsim

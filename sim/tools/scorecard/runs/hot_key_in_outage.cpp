@@ -6,9 +6,9 @@
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
+#include "sim/tools/config/cell_config.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/scorecard/runs/breaking_point.h"
-#include "sim/tools/scorecard/runs/cell_config.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 
 namespace shardsim {
@@ -47,7 +47,7 @@ const Point* outage_of(const ConfigFile& config, const ScoredDesign& design) {
 }  // namespace
 
 std::optional<HotKeyInOutage> test_hot_key_in_outage(const ConfigFile& config,
-                                                     const Ranking& ranking) {
+                                                     const Ranking& ranking, Trials& trials) {
   if (!is_whole_scorecard(config, ranking) || !ranking.scorecards[0].recommends()) return {};
   const Scorecard& card = ranking.scorecards[0];
   const ScorecardCell* hot_key = deciding_hot_key(config, card);
@@ -60,7 +60,7 @@ std::optional<HotKeyInOutage> test_hot_key_in_outage(const ConfigFile& config,
   set_value(both.config, "/challenge/adapt", JsonValue::of_string(text_of(adapt)));
   HotKeyInOutage result{.hot_key = both.challenge, .outage = outage->challenge};
   try {
-    const RunRecord run = simulate(scenario_of_point(config, both), {}, {kPeakDemand});
+    const RunRecord run = trials.run(scenario_of_point(config, both));
     const ScorecardCell cell = judge_challenge_run(run, config.notes.headroom);
     if (!cell.holds()) result.failure = cause_of_failure(cell);
   } catch (const UsageError&) {  // the outage has times of its own, which the other run lacks

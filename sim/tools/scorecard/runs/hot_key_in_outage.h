@@ -4,6 +4,7 @@
 
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/ranking/ranking.h"
+#include "sim/tools/runs/trials.h"
 
 namespace shardsim {
 
@@ -11,6 +12,6 @@ namespace shardsim {
 /// challenges that make keys hotter, that is the hottest one that rules out a simpler design, or
 /// else the hottest. Nullopt unless a whole scorecard has both kinds of challenge.
 std::optional<HotKeyInOutage> test_hot_key_in_outage(const ConfigFile& config,
-                                                     const Ranking& ranking);
+                                                     const Ranking& ranking, Trials& trials);
 
 }  // namespace shardsim

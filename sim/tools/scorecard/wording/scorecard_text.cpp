@@ -155,7 +155,7 @@ std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
   if (cell.state == ScorecardCell::State::skipped) return "-";
   const bool has_bound = cell.needs.bound != DemandBound::none;
   const std::string mark = cell.is_screened && shows_demand(cell) && !has_bound ? "~" : "";
-  if (cell.state == ScorecardCell::State::undecided)
+  if (cell.state == ScorecardCell::State::undecided && cell.is_screened)
     return mark + demand_text(cell.demand(), cell.needs.bound);
   if (cell.is_overloaded()) return mark + load_demand_text(cell.needs);
   if (!cell.holds() || !cell.point) return cell.brief_reason;
@@ -166,7 +166,8 @@ std::string ScorecardText::cell_text(const ScorecardCell& cell) const {
 }
 
 bool ScorecardText::shows_demand(const ScorecardCell& cell) const {
-  return cell.is_overloaded() || cell.state == ScorecardCell::State::undecided ||
+  return cell.is_overloaded() ||
+         (cell.state == ScorecardCell::State::undecided && cell.is_screened) ||
          (cell.holds() && cell.point && cell.is_applicable && r_.criteria.rank_by.empty());
 }
 
@@ -364,7 +365,7 @@ std::string ScorecardText::reason_line() const {
            " under other seeds";
   if (design.cells[design.limiting].holds()) return subject + "has " + describe_headroom(rival);
   ScorecardCell cell = design.cells[design.limiting];
-  if (cell.state == ScorecardCell::State::undecided)
+  if (cell.state == ScorecardCell::State::undecided && cell.is_screened)
     return fmt::format("{}lacks headroom in {} ({}, by a short run)", subject,
                        challenge_list({design.limiting}), peak_resource_text(cell.needs));
   if (cell.state != ScorecardCell::State::fails) return subject + describe_failure(rival);

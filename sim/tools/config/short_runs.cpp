@@ -1,4 +1,4 @@
-#include "sim/tools/scorecard/runs/short_runs.h"
+#include "sim/tools/config/short_runs.h"
 
 #include <fmt/format.h>
 

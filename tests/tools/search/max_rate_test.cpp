@@ -1,6 +1,8 @@
 // Goal: demand and max throughput are measured correctly, and `capacity`, sweeps and
 // `advise` agree on max throughput. Method: closed forms for one server, and comparisons between
 // the commands. Seeds are fixed, so there are no false positives.
+#include "sim/tools/search/max_rate.h"
+
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -15,7 +17,6 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/advise/advise.h"
 #include "sim/tools/capacity/capacity.h"
-#include "sim/tools/search/limit_search.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 
@@ -65,10 +66,10 @@ TEST(RequestDemand, IncludesAnOperationThatARunWouldNotDraw) {
   EXPECT_NEAR(demand.resources[ResourceKind::cpu].by_operation_s.at("scan"), 50e-6 / 8, 1e-8);
 }
 
-TEST(MaxThroughput, IsTheBoundIfARunOnEitherSideConfirmsIt) {
+TEST(MaxThroughput, IsJustBelowTheBoundIfARunOnEitherSideConfirmsIt) {
   const MeasuredThroughput found = max_throughput_with({});
   EXPECT_EQ(found.basis, Basis::confirmed);
-  EXPECT_NEAR(found.rate, 100'000, 3 * kDemandPrecision * 100'000);
+  EXPECT_NEAR(found.rate, kJustBelowBound * 100'000, 3 * kDemandPrecision * 100'000);
 }
 
 // With room for 20 waiting requests, 0.1% are rejected at a utilization of 78%.
@@ -80,9 +81,9 @@ TEST(MaxThroughput, IsSearchedForIfErrorsSetInBeforeSaturation) {
 }
 
 TEST(MaxThroughput, OfALaterSeedTakesFewerRequestsAndIsWithinItsCoarseBracket) {
-  const LoadProbe probe{fast_server_with({"cluster.node.queue=20", "clients.retries=0"}), 0};
-  const MeasuredThroughput first = measure_max_throughput(probe, 0);
-  const MeasuredThroughput later = measure_max_throughput(probe, 1, &first);
+  const SearchedDesign design{fast_server_with({"cluster.node.queue=20", "clients.retries=0"}), 0};
+  const MeasuredThroughput first = measure_max_throughput(design, 0);
+  const MeasuredThroughput later = measure_max_throughput(design, 1, &first);
   EXPECT_EQ(later.basis, Basis::searched);
   EXPECT_NEAR(later.rate, 78'000, 7'800);
   EXPECT_LT(later.requests, 0.75 * first.requests);
@@ -111,7 +112,8 @@ TEST(MaxThroughput, CountsTheErrorsAfterARequestThatARunWouldNotDraw) {
       max_throughput_with(with_blocking_scans({"cluster.node.queue=1000", "clients.retries=0"}));
   EXPECT_EQ(found.basis, Basis::searched);
   EXPECT_EQ(found.burst_of, "scan");
-  EXPECT_NEAR(found.rate, 44'000, 1'000);
+  EXPECT_LE(found.rate, 44'000);
+  EXPECT_GT(found.rate, 44'000 / 1.05);
 }
 
 // Once requests time out, each is sent three times, so the queue drains only below 33,333/s. A run
@@ -148,7 +150,7 @@ TEST(MaxThroughput, IsNotRaisedByStarvingARareOperation) {
   EXPECT_NEAR(found.rate, 50'000, 5'000);
 }
 
-TEST(RareRequests, OccurInALoadTestExactlyAsOftenAsExpected) {
+TEST(RareRequests, OccurInATrialExactlyAsOftenAsExpected) {
   const ConfigFile config = fast_server_with({"workload.mix.scan=0.001"});
   const auto scans = [&](double share, bool has_burst) {
     const std::span<const Operation> operations = config.first->operations();
@@ -188,7 +190,7 @@ TEST(RequestDemand, OfAFeedIncludesTheLargestPosts) {
 
 TEST(MaxThroughput, OfADailyCycleIsSetByItsPeak) {
   EXPECT_NEAR(max_throughput_with({"workload.arrivals.process=diurnal", "duration=24h"}).rate,
-              100'000 / 1.5, 3 * kDemandPrecision * 100'000 / 1.5);
+              kJustBelowBound * 100'000 / 1.5, 3 * kDemandPrecision * 100'000 / 1.5);
 }
 
 TEST(MaxThroughput, ThatNoRunCanConfirmNamesNoWinner) {
@@ -227,41 +229,40 @@ ConfigFile one_hot_key_with(const std::vector<std::string>& settings = {}) {
 
 // No node has more than 6 of the copies, so 4,000/s is at most 75% of its capacity. Without the
 // ramp, the first window would leave one node a backlog of at least 15 s.
-TEST(SequentialTrial, DetectsHotKeysBeforeTheyCanOverloadANode) {
-  const LoadProbe probe{one_hot_key_with(), 0};
-  LoadTest test{.probe = &probe, .precision = kCoarsePrecision};
-  const LoadOutcome outcome = test.run(4'000, 32, probe.rough_demand(), {});
+TEST(Trial, DetectsHotKeysBeforeTheyCanOverloadANode) {
+  const SearchedDesign design{one_hot_key_with(), 0};
+  const LoadOutcome outcome = DesignTrials{design, {}}.run({.rate = 4'000}, {.may_be_short = true});
   EXPECT_EQ(outcome.failure, "");
-  EXPECT_TRUE(outcome.is_early);
   EXPECT_EQ((*outcome.metrics)[kErrorRate], 0);
 }
 
-TEST(SequentialTrial, OfADesignThatAdaptsFailsLongBeforeItsBudgetIsSpent) {
-  const LoadProbe probe{one_hot_key_with({"store.mitigations.0.hot.window=100ms"}), 0};
-  LoadTest test{.probe = &probe};
-  EXPECT_FALSE(test.run(40'000, 32, probe.rough_demand(), {}).passes());
-  EXPECT_LT(test.events, 3e6 / 4) << "the budget has three million";
+TEST(Trial, OfADesignThatAdaptsFailsLongBeforeItsBudgetIsSpent) {
+  const SearchedDesign design{one_hot_key_with({"store.mitigations.0.hot.window=100ms"}), 0};
+  DesignTrials trials{design, {}};
+  EXPECT_FALSE(
+      trials.run({.rate = 40'000}, {.counts_errors = true, .measures_overload = false}).passes());
+  EXPECT_LT(trials.events(), 3e6 / 4) << "the budget has three million";
 }
 
-TEST(LoadTestPlan, KeepsTheConfiguredDetectionWindow) {
-  const LoadProbe probe{one_hot_key_with(), 0};
-  const LoadTestPlan plan = probe.plan_test(20'000, 32, 0, probe.rough_demand(), {});
+TEST(TrialPlan, KeepsTheConfiguredDetectionWindow) {
+  const SearchedDesign design{one_hot_key_with(), 0};
+  const TrialPlan plan = plan_trial(design, {.rate = 20'000}, design.rough_demand(), {});
   EXPECT_EQ(plan.scenario.system_part<RunEstimates>().sample_rules(false).adapts_in, 5s);
-  EXPECT_GE(plan.ramp, 5s);
+  EXPECT_GE(plan.scenario.fills_caches.value().at, 5s);
 }
 
-TEST(LoadTestPlan, CoversTheTtlOfACacheNextToHotKeyDetection) {
-  const LoadProbe probe{one_hot_key_with({R"(store.mitigations=[{"kind": "front_cache",
+TEST(TrialPlan, CoversTheTtlOfACacheNextToHotKeyDetection) {
+  const SearchedDesign design{one_hot_key_with({R"(store.mitigations=[{"kind": "front_cache",
       "ttl": "1500ms"}, {"kind": "key_copies", "hot": {"window": "20ms"}}])"}),
-                        0};
-  EXPECT_GE(probe.plan_test(5e6, 32, 0, probe.rough_demand(), {}).budget_s(), 1.5);
+                              0};
+  EXPECT_GE(plan_trial(design, {.rate = 5e6}, design.rough_demand(), {}).window(), 1500ms);
 }
 
-TEST(LoadTestPlan, HasNoRampThatWouldSkipAFlashCrowdOrSaveBurstCapacity) {
+TEST(TrialPlan, HasNoRampThatWouldSkipAFlashCrowdOrSaveBurstCapacity) {
   for (const char* setting : {R"(workload.keys.flash=[{"at": "500ms", "for": "1s", "share": 0.5}])",
                               R"(store.capacity={"read_units": 6000})"}) {
-    const LoadProbe probe{one_hot_key_with({setting, "workload.keys.count=1000"}), 0};
-    EXPECT_EQ(probe.plan_test(4'000, 32, 0, probe.rough_demand(), {}).ramp, 0s) << setting;
+    const SearchedDesign design{one_hot_key_with({setting, "workload.keys.count=1000"}), 0};
+    EXPECT_FALSE(design.course().ramps) << setting;
   }
 }
 
@@ -293,35 +294,34 @@ TEST(MaxThroughput, WithTiedRequestsIsNotLimitedByTheNodeThatTheyAvoid) {
 }
 
 TEST(SloSearch, FindsTheLimitOfOneServer) {
-  const LoadProbe probe{fast_server_with(), 0};
+  const SearchedDesign design{fast_server_with(), 0};
   const std::vector<Expectation> slo = read_objective({"ops.get.p99 < 200us"}, "test", built_in());
-  LimitSearch search{.test = {.probe = &probe, .slo = slo}, .nodes = 1};
-  search.run({});
-  EXPECT_NEAR(search.limit(), 100'000 - std::log(100) / 200e-6, 3'000);
+  DesignTrials trials{design, {.slo = slo}};
+  // The answer is the passing end of a bracket of 5%.
+  EXPECT_NEAR(find_max_rate(trials, {}).found.rate, 0.975 * (100'000 - std::log(100) / 200e-6),
+              3'000);
 }
 
 // The server saturates at 100,000/s, and its p99 at 97% of that is 1.5 ms.
 TEST(SloSearch, LooseSloTakesTwoTrialsAndNoneUnderLaterSeeds) {
-  const LoadProbe probe{fast_server_with(), 0};
+  const SearchedDesign design{fast_server_with(), 0};
   const std::vector<Expectation> slo = read_objective({"ops.get.p99 < 1s"}, "test", built_in());
-  LimitSearch first{.test = {.probe = &probe, .slo = slo}, .nodes = 1};
-  LimitSearch second = first;
-  first.run({});
-  EXPECT_NEAR(first.limit(), 97'500, 2'500);
-  EXPECT_LT(first.test.requests, 300'000);
-  second.test.seed = 1;
-  second.similar = first.found;
-  second.run({});
-  EXPECT_NEAR(second.limit(), 97'000, 6'000);  // three standard errors
-  EXPECT_EQ(second.test.requests, 0);
+  DesignTrials trials{design, {.slo = slo}};
+  const MeasuredThroughput first = find_max_rate(trials, {}).found;
+  EXPECT_NEAR(first.rate, 97'500, 2'500);
+  EXPECT_LT(trials.requests(), 300'000);
+  DesignTrials later{design, {.slo = slo}};
+  // Three standard errors.
+  EXPECT_NEAR(find_max_rate(later, {.seed = 1, .similar = &first}).found.rate, 97'000, 6'000);
+  EXPECT_EQ(later.requests(), 0);
 }
 
 TEST(GrowthWatch, ReportsASlightOverloadButNotANearlySaturatedNode) {
   const auto grows = [](const char* rate, const char* queue) {
     const ConfigFile config = fast_server_with({rate, queue});
-    GrowthWatch watch{*config.first};
+    GrowthWatch watch{*config.first, growth_rules_of_stated_length(*config.first)};
     run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); }});
-    return !watch.what_grows().empty();
+    return watch.what_saturates().has_value();
   };
   for (const char* queue : {"cluster.node.queue=500", "cluster.node.queue=100000"}) {
     EXPECT_FALSE(grows("workload.arrivals.rate=97k/s", queue)) << queue;
@@ -335,9 +335,9 @@ TEST(GrowthWatch, ReportsANodeThatTurnsJobsAwayOnlyIfItIsNeverIdle) {
   const auto is_saturated = [](const char* setting) {
     const ConfigFile config =
         fast_server_with({setting, "cluster.node.queue=5", "clients.retries=0"});
-    GrowthWatch watch{*config.first};
+    GrowthWatch watch{*config.first, growth_rules_of_stated_length(*config.first)};
     run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); }});
-    return !watch.what_grows().empty();
+    return watch.what_saturates().has_value();
   };
   EXPECT_FALSE(is_saturated("workload.arrivals.rate=100k/s"));
   EXPECT_TRUE(is_saturated("workload.arrivals.rate=400k/s"));
@@ -345,25 +345,25 @@ TEST(GrowthWatch, ReportsANodeThatTurnsJobsAwayOnlyIfItIsNeverIdle) {
 }
 
 // With a variance of 200, the budget is 890,000 requests.
-TEST(SequentialTrial, DecidesAClearLoadLongBeforeItsBudgetIsSpent) {
-  const LoadProbe probe{fast_server_with({"cluster.node.queue=100000", "clients.timeout=60s"}), 0};
-  RequestDemand demand = probe.rough_demand();
+TEST(Trial, FailsAClearOverloadLongBeforeItsBudgetIsSpent) {
+  const SearchedDesign design{
+      fast_server_with({"cluster.node.queue=100000", "clients.timeout=60s"}), 0};
+  RequestDemand demand = design.rough_demand();
   demand.variance = 200;
-  for (const double load : {0.5, 2.0}) {
-    LoadTest test{.probe = &probe};
-    EXPECT_EQ(test.run(load * 100'000, 1, demand, {}).passes(), load < 1);
-    EXPECT_LT(test.requests, 890'000 / 20) << load;
-  }
+  DesignTrials trials{design, {}};
+  EXPECT_FALSE(
+      trials.run({.rate = 200'000}, {.measures_overload = false, .demand = &demand}).passes());
+  EXPECT_LT(trials.events() / demand.events_per_request, 890'000 / 20);
 }
 
 // Every node pays 5 s for one request in 100,000, so no cluster exceeds 20,000 requests/s.
 TEST(RequestDemand, IsMeasuredForEachClusterSize) {
-  const LoadProbe probe{
+  const SearchedDesign design{
       fast_server_with({"cluster.nodes=2", "workload.keys.count=100000",
                         "workload.mix.scan=0.00001", "cluster.node.service.scan=5s",
                         "cluster.node.service.scan_row=0s", "store.placement.strategy=modulo"}),
       0};
-  EXPECT_NEAR(probe.rough_demand(16).bound(), 19'000, 1'000);
+  EXPECT_NEAR(design.rough_demand(16).bound(), 19'000, 1'000);
 }
 
 // A value of 100 KB takes 8 ms at 100 Mbit/s, so an interface receives at most 125 per second.
@@ -389,7 +389,7 @@ TEST(MaxThroughput, OfASweepRankedByAnotherMetricAgreesWithCapacity) {
   const auto swept = nlohmann::json::parse(
       read_entire_file("out/summary.json"))["compared"][0]["metrics"][kMaxThroughput];
   const Estimate searched =
-      capacities(load_config("c.json", {}, built_in()), {.seeds = 3, .explain = false})
+      capacities(load_config("c.json", {}, built_in()), {.ranking_seeds = 3, .explain = false})
           .points[0]
           .limit;
   ASSERT_TRUE(swept["within"].is_number()) << swept;

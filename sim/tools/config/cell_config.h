@@ -46,6 +46,9 @@ struct ScalableRate {
   /// The value of /workload/arrivals/rate for this mean.
   JsonValue value_at(double mean_per_s) const;
 };
+/// `scenario` and `workload` are those of a `run` that is no trace, without /workload/at_peak.
+ScalableRate scalable_rate_of(const JsonValue& run, const Scenario& scenario,
+                              const Workload& workload);
 /// Nullopt for a trace or a closed loop.
 std::optional<ScalableRate> scalable_rate_of(const ConfigFile& config, std::size_t point);
 

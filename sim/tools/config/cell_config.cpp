@@ -1,4 +1,4 @@
-#include "sim/tools/scorecard/runs/cell_config.h"
+#include "sim/tools/config/cell_config.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -93,21 +93,28 @@ JsonValue ScalableRate::value_at(double mean_per_s) const {
   return scaled_rate_value(unit, mean_per_s);
 }
 
+ScalableRate scalable_rate_of(const JsonValue& run, const Scenario& scenario,
+                              const Workload& workload) {
+  const JsonValue* steps = value_at(run, kRateTarget);
+  double rate = workload.pace().second;
+  const std::optional<VaryingRate> varying = time_scales_of(scenario).rate;
+  if (varying && (rate == 0 || varying->steps.empty())) rate = varying->usual.per_second;
+  if (varying && !varying->steps.empty() && steps != nullptr && !steps->is_array())
+    rate = varying->peak.per_second;  // the constant that stands for a file
+  return {rate, steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
+                                                      : JsonValue::of_number("1")};
+}
+
 std::optional<ScalableRate> scalable_rate_of(const ConfigFile& config, std::size_t point) {
   JsonValue settings = config.points[point].config;
-  const JsonValue* steps = value_at(config.points[point].config, kRateTarget);
-  if (steps == nullptr || steps->is_array() || parse_rate(*steps).value)
-    take_setting_from_config(settings, kAtPeakSetting);
+  take_setting_from_config(settings, kAtPeakSetting);
   const Scenario scenario =
       read_scenario(settings, config.file, config.folder, *config.registries).scenario;
-  auto [pace, rate] = build_scenario_workload(scenario)->pace();
-  if (const auto varying = time_scales_of(scenario).rate;
-      varying && (rate == 0 || varying->steps.empty()))
-    rate = varying->usual.per_second;
-  if (pace != kRateTarget || config.points[point].closed_loop) return {};
-  return ScalableRate{rate / config.points[point].challenge_rate_factor,
-                      steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)
-                                                            : JsonValue::of_number("1")};
+  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
+  if (workload->pace().first != kRateTarget || config.points[point].closed_loop) return {};
+  ScalableRate rate = scalable_rate_of(settings, scenario, *workload);
+  rate.per_s /= config.points[point].challenge_rate_factor;
+  return rate;
 }
 
 ChallengeStrength strength_at_rate(const ConfigFile& config, const CellOfConfig& cell,

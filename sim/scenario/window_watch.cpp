@@ -1,0 +1,78 @@
+#include "sim/scenario/window_watch.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/cluster/system_report.h"
+#include "sim/scenario/certain_overload.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr std::int64_t kLooksPerWindow = 24;
+
+GrowthRules growth_rules_of(const Scenario& scenario, const EarlyFailure* early) {
+  GrowthRules rules = growth_rules_of_stated_length(scenario);
+  // One look opens the window, and one closes it.
+  if (early == nullptr) rules.reserved_looks = kLooksPerWindow + 2;
+  return rules;
+}
+
+}  // namespace
+
+// The first look follows the reset of the counters.
+WindowWatch::WindowWatch(const Scenario& scenario, const EarlyFailure* early)
+    : scenario_(scenario),
+      early_(early),
+      growth_(scenario, growth_rules_of(scenario, early)),
+      next_look_(scenario.warmup + Duration{1}) {}
+
+void WindowWatch::observe(const RunProgress& progress) {
+  growth_.observe(progress);
+  const Duration window = scenario_.duration - scenario_.warmup;
+  if (early_ == nullptr) {
+    next_look_ += window / kLooksPerWindow + Duration{1};
+    return;
+  }
+  // A trial may end at any look, so its looks are dense in the time so far.
+  const Duration so_far =
+      std::max(progress.simulated - scenario_.warmup, std::min(early_->min_growth_time, window));
+  next_look_ += so_far / (3 * kLooksPerWindow) + Duration{1};
+  certain_overload_ = excess_of_request_memory(*progress.cluster);
+  if (!certain_overload_ && progress.simulated - scenario_.warmup >= early_->min_growth_time)
+    certain_overload_ = growth_.what_saturates(kClearGrowth);
+  has_failed_early_ =
+      certain_overload_ || static_cast<double>(progress.failed) > early_->max_errors;
+}
+
+Measurement WindowWatch::measured(const SystemReport& report) const {
+  Measurement seen{.overload = certain_overload_ ? certain_overload_ : growth_.what_saturates(),
+                   .growing_backlog = has_failed_early_ ? "" : growth_.which_backlog_grows()};
+  measure_migrations(scenario_, report, seen);
+  return seen;
+}
+
+void measure_migrations(const Scenario& scenario, const SystemReport& report, Measurement& run) {
+  for (const RebalanceOperation& operation : report.rebalances) {
+    if (operation.stopped_by)
+      run.stalled =
+          fmt::format("{}, but node {} is down", operation.cause, operation.stopped_by->value);
+    if (!operation.ideal_fraction) continue;
+    run.moved = std::fmax(run.moved, 0) + operation.keys_moved_fraction;
+    run.moved_without_large_keys =
+        std::fmax(run.moved_without_large_keys, 0) + operation.moved_without_large_keys;
+    run.ideal_moved = std::fmax(run.ideal_moved, 0) + *operation.ideal_fraction;
+  }
+  // A queued join or leave has no plan by which it could be judged.
+  const auto planned = std::ranges::count_if(
+      report.rebalances,
+      [](const RebalanceOperation& operation) { return operation.ideal_fraction.has_value(); });
+  if (run.stalled.empty() && !report.queued_rebalances.empty() &&
+      planned < std::ranges::count_if(scenario.events, &EventConfig::changes_membership))
+    run.stalled = report.queued_rebalances.front() + ", but an earlier migration has not ended";
+}
+
+}  // namespace shardsim

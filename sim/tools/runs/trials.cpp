@@ -1,0 +1,118 @@
+#include "sim/tools/runs/trials.h"
+
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <utility>
+#include <vector>
+
+#include "sim/config/json_text.h"
+#include "sim/config/json_value.h"
+#include "sim/engine/check.h"
+#include "sim/records/whole_file.h"
+#include "sim/tools/runs/result_file.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/stored/migrate.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// The config's hash without the challenge's name, and without events that have no effect.
+std::string hash_of_cell(Scenario& scenario, bool is_applicable) {
+  std::string name = std::exchange(scenario.challenge.name, "cell");
+  std::vector<EventConfig> events = scenario.events;
+  if (!is_applicable)
+    std::erase_if(scenario.events, [](const EventConfig& e) { return !e.flush_caches.empty(); });
+  std::string hash = config_hash(resolved_config(scenario), scenario.content_hash());
+  scenario.challenge.name = std::move(name);
+  scenario.events = std::move(events);
+  return hash;
+}
+
+/// The member `name` as the metrics spell it.
+std::string name_member_text(const std::string& name) {
+  return "\"name\": " + compact_json_text(JsonValue::of_string(name));
+}
+
+/// `challenge` is the last group of the metrics.
+void rename_challenge(std::string& metrics, const std::string& from, const std::string& to) {
+  const std::string old_member = name_member_text(from);
+  const std::size_t at = metrics.find(old_member, metrics.rfind("\"challenge\":"));
+  SHARDSIM_CHECK(at != std::string::npos, "the metrics of a cell name its challenge");
+  metrics.replace(at, old_member.size(), name_member_text(to));
+}
+
+}  // namespace
+
+RunResult Trials::run_cell(Scenario& scenario, bool is_applicable, const RunOptions& options) {
+  constexpr std::size_t kMaxBytes = 64 << 20;
+  std::string hash = hash_of_cell(scenario, is_applicable);
+  std::unique_lock lock{mutex_};
+  if (const auto found = by_hash_.find(hash); found != by_hash_.end()) {
+    Simulated equal = found->second;
+    lock.unlock();
+    rename_challenge(equal.run.metrics, equal.challenge, scenario.challenge.name);
+    return std::move(equal.run);
+  }
+  lock.unlock();
+  RunResult run = run_scenario(scenario, options);
+  lock.lock();
+  bytes_ += run.metrics.size();
+  if (bytes_ <= kMaxBytes)
+    by_hash_.try_emplace(std::move(hash), Simulated{scenario.challenge.name, run});
+  return run;
+}
+
+RunRecord Trials::run(Scenario scenario, bool measures_overload) {
+  // These runs omit costly metrics, so they never stand for a cell that has a file.
+  const std::string hash = config_hash(resolved_config(scenario), scenario.content_hash()) +
+                           (measures_overload ? "-ample" : "-served");
+  std::unique_lock lock{mutex_};
+  further_.insert(hash);
+  if (!by_hash_.contains(hash)) {
+    lock.unlock();
+    RunResult run = run_scenario(
+        scenario, {.chance = false, .stored = false, .measures_excess_demand = measures_overload});
+    lock.lock();
+    by_hash_.try_emplace(hash, Simulated{scenario.challenge.name, std::move(run)});
+    has_new_further_ = true;
+  }
+  RunResult run = by_hash_.at(hash).run;
+  lock.unlock();
+  return record_of_run(scenario, std::move(run), {kPeakDemand});
+}
+
+void Trials::load(const std::filesystem::path& folder) {
+  std::ifstream file{folder / kFileName};
+  try {
+    const Json stored = Json::parse(file);
+    for (const auto& entry : stored.items()) {
+      const Json& trial = entry.value();
+      RunResult run{.metrics = trial.at("metrics"),
+                    .events = trial.at("events"),
+                    .demand = trial.at("demand")};
+      if (trial.at("hash") == hash_of_text(run.metrics + run.demand))
+        by_hash_.try_emplace(entry.key(), Simulated{"", std::move(run)});
+    }
+  } catch (const Json::exception&) {  // they are simulated again
+  }
+}
+
+void Trials::save(const std::filesystem::path& folder) const {
+  if (!has_new_further_) return;
+  Json stored = Json::object();
+  for (const std::string& hash : further_) {
+    const auto found = by_hash_.find(hash);
+    if (found == by_hash_.end()) continue;  // its run has failed
+    const RunResult& run = found->second.run;
+    stored[hash] = {{"hash", hash_of_text(run.metrics + run.demand)},
+                    {"events", run.events},
+                    {"metrics", run.metrics},
+                    {"demand", run.demand}};
+  }
+  write_atomically(folder / kFileName, json_text(stored) + "\n");
+}
+
+}  // namespace shardsim

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "sim/scenario/run.h"
+#include "sim/tools/values/run_record.h"
+
+namespace shardsim {
+
+/// The cells that a scorecard simulates, each once. The metrics are bit-identical to those of own
+/// runs. Thread-safe.
+class Trials {
+ public:
+  /// The further trials of a verdict have no result files, and are kept in this file of the folder.
+  static constexpr const char* kFileName = ".shardsim-trials";
+
+  /// Like run_scenario(), without tables. Cells are equal if a swept strength does not change them,
+  /// or if their events are not applicable; see ProblemNotes::inapplicable.
+  RunResult run_cell(Scenario& scenario, bool is_applicable, const RunOptions& options);
+  /// A further trial. Its demand is measured even if it is overloaded, if `measures_overload`.
+  RunRecord run(Scenario scenario, bool measures_overload = true);
+
+  /// Reads the further trials of an earlier command. A missing or damaged file has none.
+  void load(const std::filesystem::path& folder);
+  /// Keeps those that this command has used, if it has simulated any. Throws RunError if the file
+  /// can't be written.
+  void save(const std::filesystem::path& folder) const;
+
+ private:
+  struct Simulated {
+    std::string challenge;
+    RunResult run;
+  };
+  std::mutex mutex_;
+  std::map<std::string, Simulated> by_hash_;
+  std::size_t bytes_{};
+  std::set<std::string> further_;  ///< the hashes that run() has used
+  bool has_new_further_{};
+};
+
+}  // namespace shardsim

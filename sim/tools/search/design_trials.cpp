@@ -1,0 +1,273 @@
+#include "sim/tools/search/design_trials.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <string>
+
+#include "sim/engine/error.h"
+#include "sim/metrics/utilization_levels.h"
+#include "sim/scenario/rare_requests.h"
+#include "sim/scenario/window_watch.h"
+#include "sim/tools/config/challenge_errors.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/values/measured_throughput.h"
+
+namespace shardsim {
+
+namespace {
+
+/// On nodes this idle, neither a lower rate nor further nodes end the errors; they merely make
+/// them too rare to be seen.
+constexpr double kIdleUtilization = 0.03;
+
+bool has_errors_without_load(const LoadOutcome& failed, double max_demand) {
+  return std::ranges::count(failed.failed_checks, DesignCheck::errors) > 0 &&
+         failed.needs.highest_load().demand < max_demand;
+}
+
+/// Whether no cluster size cures a failure.
+bool fails_on_any_cluster(const LoadOutcome& failed, const Spare& spare) {
+  const MetricValues& run = *failed.metrics;
+  // Errors on lightly loaded nodes mean that some keys have too few live replicas.
+  constexpr double kLightUtilization = 0.25;
+  if (spare.any() && has_errors_without_load(failed, kLightUtilization)) return true;
+  // No size relieves routers or a quota, unless retries due to saturated nodes load them.
+  const BusiestPart shared = cluster_wide_bottleneck(run);
+  if (shared.busy > kSaturated && shared.setting != kCacheCountSetting &&
+      run[kMaxUtilization] < kLimitingUtilization)
+    return true;
+  return (failed.needs.bound == DemandBound::lower ||
+          has_errors_without_load(failed, kLimitingUtilization)) &&
+         run[kMeanUtilization] < kIdleUtilization && failed.space_usage <= 1;
+}
+
+bool bounds_latency(std::span<const Expectation> slo) {
+  return std::ranges::any_of(slo, [](const Expectation& part) {
+    return part.metric.find("/latency_us/") != std::string::npos;
+  });
+}
+
+}  // namespace
+
+MetricValues DesignTrials::measure(const Scenario& scenario, RunOptions options,
+                                   bool measures_overload) {
+  std::vector<std::string> metrics =
+      terms_.spare.any() ? metrics_of_failure_choice() : std::vector<std::string>{};
+  for (const Expectation& part : terms_.slo) metrics.push_back(slo_metric(part));
+  if (measures_overload) metrics.emplace_back(kPeakDemand);
+  options.progress = terms_.options.progress;
+  RunRecord record = simulate(scenario, options, metrics);
+  // The warm-up takes as long to simulate.
+  requests_ +=
+      record.requests * seconds(scenario.duration) / seconds(scenario.duration - scenario.warmup);
+  events_ += record.events;
+  return std::move(record.metrics);
+}
+
+LoadOutcome DesignTrials::judged(MetricValues run, double rate) const {
+  LoadOutcome outcome = outcome_of_run(std::move(run), rate, terms_.slo);
+  const auto is_waived = [this](DesignCheck check) {
+    return std::ranges::count(terms_.waived, check) > 0;
+  };
+  if (std::erase_if(outcome.failed_checks, is_waived) > 0 && outcome.failed_checks.empty())
+    outcome.failure.clear();
+  if (is_waived(DesignCheck::limit)) {
+    outcome.space_usage = 0;
+    outcome.needs.demand[ResourceKind::disk_space] =
+        outcome.needs.demand[ResourceKind::memory_space] = 0;
+  }
+  // The burst of a rate limit hides its rejections from a trial.
+  const ResourceDescription& limit = description_of(ResourceKind::key_rate);
+  if (outcome.passes() && !design_.has_cells() && (*outcome.metrics)[limit.utilization] > 1 &&
+      !is_waived(DesignCheck::errors) &&
+      std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
+    outcome.failure = limit.phrase() + " is saturated";
+  outcome.fails_at_any_load = outcome.fails_at_any_load && terms_.waived.empty();
+  return outcome;
+}
+
+void DesignTrials::add_spare_failure(const TrialPoint& point, Scenario& scenario) {
+  if (!point.has_spare_failure) return;
+  const std::pair key{scenario.cluster.nodes, point.seed};
+  if (!failures_.contains(key)) {
+    failures_[key] = worst_case_failure(terms_.spare, scenario, [&](const EventConfig& failure) {
+      Scenario brief =
+          design_.has_cells()
+              ? design_.cell(point, false)
+              : plan(point, design_.rough_demand(point.nodes), {.is_brief = true}).scenario;
+      add_permanent_failure(failure, brief);
+      return measure(brief, {.aged_workload = design_.course().is_steady && !design_.has_cells()},
+                     false);
+    });
+  }
+  add_permanent_failure(failures_[key], scenario);
+}
+
+TrialPlan DesignTrials::plan(const TrialPoint& point, const RequestDemand& demand,
+                             const TrialShape& shape) const {
+  TrialPlan planned = plan_trial(design_, point, demand, shape);
+  // Other requests stand in for the load of the rare classes that the run lacks.
+  const double absent = demand.load_absent_from(
+      design_.request_rate(point) * seconds(planned.window()), demand.bottleneck().kind);
+  if (absent <= kDemandPrecision || !design_.course().is_steady || !can_run_confirm(demand))
+    return planned;
+  TrialPoint raised = point;
+  raised.rate = (point.rate > 0 ? point.rate : design_.rate()) / (1 - std::min(absent, 0.5));
+  return plan_trial(design_, raised, demand, shape);
+}
+
+/// Extends a passed trial by the classes that were too rare to occur in it. A further run has one
+/// request of such a class, and its extra errors count by the class's share. The classes are tried
+/// from the most expensive one down, until the rest cannot fail the trial even if they are as
+/// harmful.
+void DesignTrials::add_errors_of_bursts(const TrialPoint& point, const RequestDemand& demand,
+                                        double measured_s, LoadOutcome& outcome) {
+  const double rate = design_.request_rate(point);
+  std::vector<RareClass> absent = demand.rare_classes;
+  std::erase_if(absent, [&](const RareClass& c) { return c.is_expected_among(rate * measured_s); });
+  std::ranges::stable_sort(absent, std::greater{}, &RareClass::burst_s);
+  MetricValues total = *outcome.metrics;
+  const double usual = total[kErrorRate];
+  double untried_share = 0;
+  for (const RareClass& c : absent) untried_share += c.share;
+  for (const RareClass& burst : absent) {
+    TrialPlan planned = plan(point, demand, {.burst = &burst});
+    add_spare_failure(point, planned.scenario);
+    const RareRequests rare{demand.rare_classes, &burst};
+    const EarlyFailure only_by_memory{HUGE_VAL, Duration::max()};
+    const MetricValues run = measure(
+        planned.scenario,
+        {.aged_workload = true, .rare_requests = &rare, .early_failure = &only_by_memory}, false);
+    const std::optional<Saturation>& overload = run.window()->overload;
+    const bool is_stopped = overload && overload->sign == Saturation::Sign::request_memory;
+    if (!is_stopped && !(run[kErrorRate] > usual)) return;
+    // If the burst outlasts the longest run, so do its errors.
+    const double window_s = seconds(planned.window());
+    const double recovery_s = recovery_time_s(burst, rate / demand.bound());
+    const bool collapses = is_stopped || (window_s >= 2 * recovery_s && overload);
+    const double errors = (run[kErrorRate] - usual) * rate * std::max(window_s, recovery_s);
+    total.set(kErrorRate, collapses ? 1 : total[kErrorRate] + burst.share * errors);
+    outcome = judged(total, point.rate);
+    if (errors >= 2) outcome.burst_of = burst.operation;  // one may be the request's own
+    if (!outcome.passes()) {
+      if (collapses) outcome.failure = "the cluster does not recover";
+      outcome.failure += " after " + rare_requests_phrase(burst.operation);
+      return;
+    }
+    untried_share -= burst.share;
+    MetricValues at_worst = total;
+    at_worst.set(kErrorRate, total[kErrorRate] + untried_share * errors);
+    if (judged(std::move(at_worst), point.rate).passes()) return;
+  }
+}
+
+/// A light load is cheap to simulate, so it runs to its end and reports its whole error rate.
+double DesignTrials::max_errors_in(const TrialPlan& plan, const TrialPoint& point,
+                                   double load) const {
+  constexpr double kLightLoad = 0.25;
+  const Goal goal = goal_of(terms_.slo);
+  const auto has_own_bound = [&](const Operation& o) { return goal.has_own_error_bound(o.name); };
+  if (load < kLightLoad || design_.course().is_trace ||
+      std::ranges::count(terms_.waived, DesignCheck::errors) > 0 ||
+      std::ranges::any_of(plan.scenario.operations(), has_own_bound))
+    return HUGE_VAL;
+  // The allowance for chance in the number of requests is far above its standard error.
+  return goal.allowed_error_rate() *
+         (1.1 * design_.request_rate(point) * seconds(plan.window()) + 100);
+}
+
+LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort& effort) {
+  const RequestDemand& demand =
+      effort.demand != nullptr ? *effort.demand : design_.rough_demand(point.nodes);
+  const double load = design_.request_rate(point) / demand.bound();
+  if (!can_run_confirm(demand) && load > 1) {
+    LoadOutcome outcome{.load = point.rate,
+                        .failure = demand.bottleneck().phrase() + " is saturated"};
+    outcome.needs.demand[demand.bottleneck().kind] = load;
+    return outcome;
+  }
+  const bool has_tail = bounds_latency(terms_.slo);
+  TrialShape shape{.measures_tail = has_tail, .counts_errors = effort.counts_errors && !has_tail};
+  TrialPlan planned = plan(point, demand, shape);
+  if (effort.may_be_short && design_.course().is_steady) {
+    shape.is_brief = true;
+    TrialPlan brief = plan(point, demand, shape);
+    shape.is_brief = 3 * brief.window() < 2 * planned.window();
+    if (shape.is_brief) planned = std::move(brief);
+  }
+  Scenario& scenario = planned.scenario;
+  add_spare_failure(point, scenario);
+
+  // At first, each node of a large cluster has had so few jobs that some queue rises by chance.
+  const Duration min_growth_time =
+      load > 1 ? std::max(planned.min_window, planned.window() / 4) : Duration::max();
+  const EarlyFailure early{max_errors_in(planned, point, load), min_growth_time};
+  const RareRequests rare{demand.rare_classes};
+  const bool is_steady = design_.course().is_steady;
+  LoadOutcome outcome =
+      judged(measure(scenario,
+                     {.aged_workload = is_steady,
+                      .rare_requests = is_steady && !rare.classes.empty() ? &rare : nullptr,
+                      .early_failure = &early},
+                     effort.measures_overload),
+             point.rate);
+  if (outcome.passes() && is_steady && can_run_confirm(demand))
+    add_errors_of_bursts(point, demand, seconds(planned.window()), outcome);
+  outcome.is_short = shape.is_brief;
+  return outcome;
+}
+
+LoadOutcome DesignTrials::run(TrialPoint point, const TrialEffort& effort) {
+  point.has_spare_failure = terms_.spare.any() && point.challenge == 0;
+  if (!design_.has_cells()) return run_planned(point, effort);
+  Scenario cell = design_.cell(point, effort.may_be_short && !point.has_spare_failure);
+  add_spare_failure(point, cell);
+  return judged(measure(cell, {}, true), point.rate);
+}
+
+LoadOutcome DesignTrials::run_or_invalid(const TrialPoint& point, const TrialEffort& effort,
+                                         double value) {
+  try {
+    LoadOutcome outcome = run(point, effort);
+    outcome.load = value;
+    if (effort.review && outcome.metrics) effort.review(outcome);
+    if (terms_.finished && outcome.metrics) terms_.finished(outcome, point.seed);
+    return outcome;
+  } catch (const UsageError& e) {
+    if (events_ == 0 && (point.nodes == 0 || point.nodes == design_.nodes())) throw;
+    LoadOutcome outcome{.load = value, .challenge = design_.challenges()[point.challenge]};
+    outcome.is_skipped = design_.is_impossible(point);
+    if (outcome.is_skipped) return outcome;
+    outcome.failure =
+        fmt::format("the config is invalid ({})", reason_of_first_problem(e.problems()));
+    outcome.invalid = true;
+    // Too few nodes may lack one that an event names. No further nodes cure too many.
+    outcome.is_hopeless = point.nodes > design_.nodes();
+    return outcome;
+  }
+}
+
+LoadOutcome DesignTrials::at_rate(const TrialRequest& request, std::uint32_t nodes,
+                                  TrialEffort effort) {
+  effort.may_be_short = request.may_be_short;
+  LoadOutcome outcome =
+      run_or_invalid({request.test, request.value, nodes, 0, request.seed}, effort, request.value);
+  if (!outcome.passes() && outcome.metrics)
+    outcome.is_hopeless =
+        outcome.fails_at_any_load || has_errors_without_load(outcome, kIdleUtilization);
+  return outcome;
+}
+
+LoadOutcome DesignTrials::on_nodes(const TrialRequest& request, double rate, std::uint32_t caches) {
+  const auto nodes = static_cast<std::uint32_t>(request.value);
+  LoadOutcome outcome = run_or_invalid({request.test, rate, nodes, caches, request.seed},
+                                       {request.may_be_short}, request.value);
+  if (!outcome.passes() && outcome.metrics)
+    outcome.is_hopeless = fails_on_any_cluster(outcome, terms_.spare);
+  return outcome;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,81 @@
+#include "sim/tools/search/load_outcome.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/metrics/limit_usage.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/output/demand_text.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/ranking/judged_runs.h"
+#include "sim/tools/scorecard/wording/design_price.h"
+#include "sim/tools/values/run_record.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The verdict of a run of a stated length, in the form in which a cell stores its own.
+ChallengeOutcome judged_outcome_of(const MetricValues& metrics, std::span<const Expectation> slo) {
+  const RunRecord run{.status = RunStatus::ok, .metrics = metrics};
+  const Measurement seen = measurement_of({.values = {}, .runs = {&run}}, slo);
+  const Judgment verdict = judge(seen, goal_of(slo));
+  ChallengeOutcome outcome{
+      .verdict = {.reason = verdict.reason()},
+      .errors = seen.error_rate,
+      .peak_utilization = std::min(metrics.needs().highest_load().demand, 1.0),
+      .bounds = verdict.bounds,
+      .moves_too_much = verdict.failure_of(DesignCheck::data_moved) != nullptr};
+  for (const FailedCheck& failed : verdict.failed) outcome.verdict.failures.push_back(failed.check);
+  if (!verdict.holds()) {
+    outcome.verdict.failure = verdict.failed[0].check;
+    outcome.verdict.cell = verdict.failed[0].brief;
+  }
+  for (const LimitUse& use : seen.limits) {
+    if (!use.kind().space.empty())
+      outcome.space_utilization = std::max(outcome.space_utilization, use.usage());
+  }
+  return outcome;
+}
+
+}  // namespace
+
+LoadOutcome outcome_of_run(MetricValues run, double value, std::span<const Expectation> slo) {
+  const ChallengeOutcome cell =
+      run.challenge() != nullptr ? *run.challenge() : judged_outcome_of(run, slo);
+  LoadOutcome trial{.load = value,
+                    .failure = cell.verdict.reason,
+                    .failed_checks = cell.verdict.failures,
+                    .slo_ratio = cell.errors / Goal{cell.bounds}.allowed_error_rate(),
+                    .challenge = cell.name,
+                    .brief_failure = cell.verdict.cell,
+                    .space_usage = std::fmax(cell.space_utilization, 0),
+                    .needs = run.needs(),
+                    .top_1_share = top_1_share_of(run),
+                    .top_10_share = top_10_share_of(run),
+                    .moves_data = run.value_or(kChallengeMoved, 0) > 0 ||
+                                  (run.window() != nullptr && run.window()->moved > 0),
+                    .relief = cell.relief,
+                    .fails_at_any_load = cell.fails_at_any_load(),
+                    .is_short = cell.short_run.has_value()};
+  if (trial.is_short) trial.short_cell = cell;
+  if (cell.is_undecided() && trial.is_short)
+    trial.failure = trial.demand() < 1 ? "" : excess_demand_clause(trial.needs);
+  for (const MeasuredBound& bound : cell.bounds) {
+    trial.slo_ratio = std::fmax(trial.slo_ratio, bound.usage());
+    if (bound.is_upper && is_storage_imbalance_metric(bound.metric) &&
+        dimension_of_metric(bound.metric) == Dimension::bytes)
+      trial.space_usage = std::fmax(trial.space_usage, bound.usage());
+  }
+  // An overload has stopped the run before its window.
+  const bool is_unmeasured = std::isnan(cell.peak_utilization);
+  trial.utilization = std::max(is_unmeasured ? 1 : cell.peak_utilization, trial.space_usage);
+  if (is_unmeasured && trial.demand() < 1) {
+    trial.needs.demand[ResourceKind::cpu] = 1;
+    trial.needs.bound = DemandBound::lower;
+  }
+  trial.metrics = std::make_shared<const MetricValues>(std::move(run));
+  return trial;
+}
+
+}  // namespace shardsim

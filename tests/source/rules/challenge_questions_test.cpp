@@ -1,0 +1,99 @@
+// Goal: a config means the same with and without challenges, so only the code that resolves configs
+// asks whether it has any. Method: search the sources for the forms of that question. The files
+// that still ask are listed with their reason, and the list can only shrink.
+#include <gtest/gtest.h>
+
+#include <cstddef>
+#include <map>
+#include <regex>
+#include <string>
+#include <vector>
+
+#include "tests/source/rules/source_tree.h"
+
+namespace shardsim::tidy {
+namespace {
+
+using Counts = std::map<std::string, std::size_t>;
+
+/// The lines that ask, by file.
+const Counts kExceptions{
+    // A cell has its own window and watch, and a plain run has the length that it states.
+    {"sim/scenario/load_checks.cpp", 1},
+    {"sim/scenario/plausibility.cpp", 4},
+    {"sim/scenario/run.cpp", 2},
+    {"sim/tools/advise/advise.cpp", 1},
+    {"sim/tools/advise/change_trials.cpp", 1},
+    {"sim/tools/breakeven/breakeven.cpp", 2},
+    {"sim/tools/capacity/design_capacity.cpp", 4},
+    {"sim/tools/runs/runner.cpp", 1},
+    {"sim/tools/search/design_throughput.cpp", 1},
+    {"sim/tools/search/design_trials.cpp", 4},
+    {"sim/tools/search/load_outcome.cpp", 1},
+    {"sim/tools/search/max_rate.cpp", 3},
+    {"sim/tools/search/searched_design.cpp", 2},
+    {"sim/tools/search/searched_design.h", 1},
+    {"sim/tools/sweep/run_sweep.cpp", 5},
+    {"sim/tools/why/why.cpp", 5},
+    // The estimates of a command's time follow those two lengths.
+    {"sim/tools/sweep/command_cost.cpp", 6},
+    {"sim/tools/sweep/search_cost.cpp", 1},
+    // The defaults that a command names.
+    {"sim/tools/runs/assumed_defaults.cpp", 4},
+    {"sim/tools/runs/setup_document.cpp", 5},
+    {"sim/tools/runs/stated_values.cpp", 2},
+    // Scorecards and rankings are worded and stored separately.
+    {"sim/tools/assessment/assessment.cpp", 1},
+    {"sim/tools/assessment/decision.cpp", 1},
+    {"sim/tools/capacity/capacity.cpp", 1},
+    {"sim/tools/capacity/capacity_document.cpp", 1},
+    {"sim/tools/capacity/capacity_json.cpp", 1},
+    {"sim/tools/capacity/size_caveats.cpp", 1},
+    {"sim/tools/cli/run_config.cpp", 5},
+    {"sim/tools/cli/search_commands.cpp", 2},
+    {"sim/tools/compare/comparison.cpp", 1},
+    {"sim/tools/ranking/harms.cpp", 1},
+    {"sim/tools/ranking/ranking.cpp", 2},
+    {"sim/tools/report/report_data.cpp", 1},
+    {"sim/tools/runs/run_document.cpp", 1},
+    {"sim/tools/scorecard/wording/scorecard_text.cpp", 1},
+    {"sim/tools/summary/ranking_summary.cpp", 2},
+    {"sim/tools/sweep/sweep_document.cpp", 4},
+    {"sim/tools/sweep/sweep_files.cpp", 3},
+};
+
+bool resolves_configs(const std::string& path) {
+  return path.starts_with("sim/tools/config/") || path == "sim/scenario/scenario.cpp";
+}
+
+Counts questions_in(const std::vector<SourceFile>& files) {
+  const std::regex question{
+      R"(challenge\.on\b(?! = )|has_cells\(\)|(config_?|config\(\))\.challenges\.(empty\(\)|size\(\) *[=!>]=? *0)|)"
+      R"((point|trial|run|cell)\.challenge\.empty\(\)|challenge\(\) *[=!]= *nullptr|scorecards\.empty\(\))"};
+  Counts counts;
+  for (const SourceFile& file : files) {
+    if (resolves_configs(file.path)) continue;
+    for (const std::string& line : lines_of(file.text)) {
+      const bool may_ask = line.find("chall") != line.npos || line.find("cards.") != line.npos ||
+                           line.find("has_cells") != line.npos;
+      if (may_ask && std::regex_search(line, question)) ++counts[file.path];
+    }
+  }
+  return counts;
+}
+
+TEST(ChallengeQuestions, OnlyTheResolverAndTheListedFilesAskForChallenges) {
+  EXPECT_EQ(questions_in(read_sources()), kExceptions);
+}
+
+TEST(ChallengeQuestions, DetectsEachFormOfTheQuestion) {
+  const std::string text =
+      "if (scenario.challenge.on) {}\nif (config.challenges.empty()) {}\n"
+      "if (run.challenge() != nullptr) {}\nif (config_.challenges.size() > 0) {}\n"
+      "if (config.challenges.size() > 1) {}\nscenario.challenge.on = false;\n";
+  EXPECT_EQ(questions_in({{"sim/tools/why/a.cpp", text}, {"sim/tools/config/b.cpp", text}}),
+            (Counts{{"sim/tools/why/a.cpp", 4}}));
+}
+
+}  // namespace
+}  // namespace shardsim::tidy
