@@ -20,7 +20,7 @@ namespace shardsim {
 inline constexpr const char* kSlotsSetting = "/store/placement/slots";
 inline constexpr const char* kCacheCountSetting = "/store/caches/count";
 
-/// The time that the elections take after a TrialPoint::has_spare_failure.
+/// The time allowed for leader elections after the node failures of `--spare`.
 inline constexpr Duration kFailoverTime{1'000'000'000};
 
 /// What a search varies. A rate or count of 0 stays as configured.

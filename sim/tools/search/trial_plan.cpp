@@ -14,7 +14,7 @@ namespace {
 
 /// A trial may take this multiple of RequestDemand::max_events.
 constexpr double kTrialEventsFactor = 2;
-/// The warm-up as a multiple of the settling time.
+/// A warm-up lasts this multiple of the time that a run needs to reach its steady state.
 constexpr double kWarmupMargin = 1.1;
 /// A ramp's last step, and the time to adapt after it, each cost at most the longest window divided
 /// by this. Adapting without a ramp costs at most that window times this.
