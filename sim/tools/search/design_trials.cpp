@@ -201,10 +201,8 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
   Scenario& scenario = planned.scenario;
   add_spare_failure(point, scenario);
 
-  // At first, each node of a large cluster has had so few jobs that some queue rises by chance.
-  const Duration min_growth_time =
-      load > 1 ? std::max(planned.min_window, planned.window() / 4) : Duration::max();
-  const EarlyFailure early{max_errors_in(planned, point, load), min_growth_time};
+  const EarlyFailure early{max_errors_in(planned, point, load),
+                           time_to_show_overload(planned, demand, load)};
   const RareRequests rare{demand.rare_classes};
   const bool is_steady = design_.course().is_steady;
   LoadOutcome outcome =

@@ -161,6 +161,14 @@ class WindowPlanner {
 
 }  // namespace
 
+Duration time_to_show_overload(const TrialPlan& plan, const RequestDemand& demand, double load) {
+  constexpr double kStandardErrors = 6;
+  if (load <= 1) return Duration::max();
+  const double precision = (load - 1) / kStandardErrors;
+  const double needed_s = load_variance_s(demand) / (precision * precision);
+  return std::max(plan.min_window, duration_of(std::min(needed_s, seconds(plan.window()) / 4)));
+}
+
 bool can_run_confirm(const RequestDemand& demand) {
   // Such classes are tested one request at a time, which ignores that they may coincide.
   constexpr double kFewRequests = 10;

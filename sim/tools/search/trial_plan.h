@@ -29,6 +29,10 @@ struct TrialPlan {
 TrialPlan plan_trial(const SearchedDesign& design, const TrialPoint& point,
                      const RequestDemand& demand, const TrialShape& shape);
 
+/// The time in the window after which a growing queue is no chance, at this multiple of the bound.
+/// At first, each node of a large cluster has had so few jobs that some queue rises by chance.
+Duration time_to_show_overload(const TrialPlan& plan, const RequestDemand& demand, double load);
+
 /// Whether a trial of affordable length draws enough rare, expensive requests to confirm a bound.
 bool can_run_confirm(const RequestDemand& demand);
 /// Whether the longest trial measures the load well enough to tell a bound from kConfirmAbove.
