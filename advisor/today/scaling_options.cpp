@@ -227,7 +227,7 @@ class ScalingMeter {
     const double needed = kMarginToBeat * options_.today.max_throughput;
     const double measured = options_.sharded.front().max_throughput;
     if (!(needed > 0 && measured > 0)) return 0;
-    TrialStore trials{[&](const TrialRequest& request) {
+    AxisOutcomes trials{[&](const TrialRequest& request) {
       double rate = measured;
       if (request.value != shards_) {
         const SearchedDesign design = design_with_shards(config, request.value);

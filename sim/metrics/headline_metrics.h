@@ -19,6 +19,7 @@ inline constexpr const char* kP99 = "/metrics/requests/latency_us/p99";
 inline constexpr const char* kErrorRate = "/metrics/requests/latency_us/never_fraction";
 /// The same in a challenge's window, after its open requests have ended.
 inline constexpr const char* kChallengeErrors = "/metrics/challenge/error_fraction";
+inline constexpr const char* kChallengeMoved = "/metrics/challenge/moved_over_all";
 inline constexpr const char* kMaxUtilization = "/metrics/hotspot/node/max";
 inline constexpr const char* kPeakUtilization = "/metrics/hotspot/peak/cpu";
 inline constexpr const char* kMaxConsumerUtilization = "/metrics/hotspot/consumer_max";
@@ -27,6 +28,8 @@ inline constexpr const char* kMaxLockUtilization = "/metrics/hotspot/lock_max";
 inline constexpr const char* kRouterCores = "/metrics/routers/cores_busy";
 /// Only a fixed number of routers has a utilization.
 inline constexpr const char* kRouterUtilization = "/metrics/routers/utilization";
+inline constexpr const char* kCacheMachineCount = "/metrics/caches/count";
+inline constexpr const char* kCacheMachineCores = "/metrics/caches/cores";
 inline constexpr const char* kCacheUtilization = "/metrics/caches/utilization";
 inline constexpr const char* kMaxCacheUtilization = "/metrics/caches/max_utilization";
 inline constexpr const char* kCacheInterfaceUtilization = "/metrics/caches/interface_utilization";
@@ -38,6 +41,7 @@ inline constexpr const char* kFaultMisses = "/metrics/mitigations/front_cache/fa
 /// The demand for capacity units as a multiple of the sustained limit; may exceed 1.
 inline constexpr const char* kCapacityUtilization = "/metrics/capacity/sustained/utilization";
 inline constexpr const char* kWastedWork = "/metrics/clients/wasted_work_fraction";
+inline constexpr const char* kMaxStoredBytes = "/metrics/hotspot/storage/max";
 inline constexpr const char* kMeanStoredBytes = "/metrics/hotspot/storage/mean";
 /// The hottest partition key's request rate as a multiple of its limit; may exceed 1.
 inline constexpr const char* kKeyRateUtilization = "/metrics/hotspot/key_rate/utilization";

@@ -27,10 +27,8 @@ Duration backlog_delay_of(const Scenario& scenario) {
   return scenario.system_part<RunEstimates>().sample_rules(false).backlog_delay;
 }
 
-/// One standard error of `count` arrivals as a share of them, and at least `min_share`.
-double significant_share_of(double count, double min_share) {
-  return std::max(min_share, 1 / std::sqrt(std::max(count, 1.0)));
-}
+/// The standard error of `count` arrivals, as a share of them.
+double error_share_of(double count) { return 1 / std::sqrt(std::max(count, 1.0)); }
 
 std::vector<bool> nodes_serving_requests(const Cluster& cluster, bool is_migrating) {
   std::vector<bool> serving(is_migrating ? cluster.config().nodes : cluster.size());
@@ -148,7 +146,8 @@ bool GrowthWatch::grows_on_node(std::size_t node, double NodeQueue::*level, doub
       min_rise);
 }
 
-std::optional<Saturation> GrowthWatch::what_saturates(double min_share) const {
+std::optional<Saturation> GrowthWatch::what_saturates(double min_share,
+                                                      double standard_errors) const {
   if (!can_judge()) return {};
   const PerResource<double> utilizations = max_utilizations();
   // Only nodes show their queues. A consumer reports the work that it is offered.
@@ -170,8 +169,8 @@ std::optional<Saturation> GrowthWatch::what_saturates(double min_share) const {
     // Among thousands of nodes, some queue rises by chance. That node is also idle at times.
     if (is_steady && std::max(busy[i], utilizations[ResourceKind::core]) <= kSaturated) continue;
     const double jobs = window_.back().nodes[i].jobs - window_.front().nodes[i].jobs;
-    if (grows_on_node(i, &NodeQueue::length, significant_share_of(jobs, min_share) * jobs))
-      return saturated;
+    const double share = std::max(min_share, standard_errors * error_share_of(jobs));
+    if (grows_on_node(i, &NodeQueue::length, share * jobs)) return saturated;
   }
   return {};
 }
@@ -181,10 +180,9 @@ std::string GrowthWatch::which_backlog_grows() const {
   const Look& from = window_.front();
   const Look& to = window_.back();
   const double window_s = to.at_s - from.at_s;
-  const auto share_of = [](double count) { return significant_share_of(count, 0); };
   for (std::size_t i = 0; i < from.nodes.size(); ++i) {
     const double jobs = to.nodes[i].jobs - from.nodes[i].jobs;
-    if (grows_on_node(i, &NodeQueue::compaction_s, share_of(jobs) * window_s))
+    if (grows_on_node(i, &NodeQueue::compaction_s, error_share_of(jobs) * window_s))
       return "compaction backlog";
   }
   const double requests = to.requests - from.requests;
@@ -193,7 +191,7 @@ std::string GrowthWatch::which_backlog_grows() const {
       const auto found = look.backlogs.find(named.first);
       return found != look.backlogs.end() ? found->second.value : NAN;
     };
-    if (grows(level, share_of(requests) * (named.second.in_seconds ? window_s : requests)))
+    if (grows(level, error_share_of(requests) * (named.second.in_seconds ? window_s : requests)))
       return named.first;
   }
   return {};

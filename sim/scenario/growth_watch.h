@@ -47,10 +47,10 @@ class GrowthWatch {
   void observe(const RunProgress& progress);
   /// Whether each quarter of the window has observations.
   bool can_judge() const;
-  /// A level must also rise by `min_share` of the work offered. A resource that is never idle
-  /// counts too, if its queue is not observed, or turns away more than that share in the window's
-  /// second half.
-  std::optional<Saturation> what_saturates(double min_share = 0) const;
+  /// A node's queue must rise by `min_share` of the work offered, and by that many
+  /// `standard_errors` of it. A resource that is never idle counts too, if its queue is not
+  /// observed, or turns away more than that share in the window's second half.
+  std::optional<Saturation> what_saturates(double min_share = 0, double standard_errors = 1) const;
   std::string which_backlog_grows() const;
   /// That of the most loaded instance of each resource in the window; 0 for quotas.
   PerResource<double> max_utilizations() const;

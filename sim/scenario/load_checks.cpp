@@ -364,7 +364,6 @@ void check_log_consumer_load(const LoadCheckInput& input, std::vector<Problem>& 
 std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& workload,
                                    const Pilot& pilot) {
   std::vector<Problem> found;
-  if (scenario.challenge.on) return found;  // its verdict reports an overload
   if (workload.closed_loop_clients() > 0 || !std::isfinite(pilot.max_throughput())) return found;
   const LoadCheckInput input{scenario, workload, pilot};
   const std::vector<RatePeriod> rates = offered_rates(workload, scenario.duration);

@@ -37,7 +37,6 @@
 #include "sim/scenario/run_demand.h"
 #include "sim/scenario/run_observer.h"
 #include "sim/scenario/sampler.h"
-#include "sim/scenario/stopping_rule.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/study_tables.h"
 #include "sim/scenario/window_watch.h"
@@ -174,27 +173,22 @@ class ScenarioRun {
   /// Simulates in slices. Between them the run reports its progress and can be interrupted.
   void simulate_until_end() {
     if (challenge_) return simulate_challenge_until_end_of_window();
-    constexpr std::int64_t kSlices = 200;
-    StoppingRule* rule = options_.stopping_rule;
+    const Duration slice = std::max(scenario_.duration / options_.progress_calls, Duration{1});
     for (Time now = kStart; now < end_;) {
-      const Duration slice =
-          rule != nullptr ? rule->time_to_next_look(now - kStart) : scenario_.duration / kSlices;
       const Time next_look = sampler_ ? kNever : std::min(end_, kStart + window_.next_look());
-      now = std::min({end_, next_look, now + std::max(slice, Duration{1})});
+      now = std::min({end_, next_look, now + slice});
       simulation_.run_until(now);
       if (options_.progress) options_.progress(progress());
       if (now == next_look) window_.observe(progress());
-      if (window_.has_failed_early() || (rule != nullptr && rule->stops(progress()))) end_ = now;
+      if (window_.has_failed_early()) end_ = now;
     }
     simulation_.run_until(end_);
   }
 
   void simulate_challenge_until_end_of_window() {
-    StoppingRule* rule = options_.stopping_rule;
     while (simulation_.now() < end_) {
       simulate_until_next_look(end_);
-      if (challenge_->ends_window() || (rule != nullptr && rule->stops(progress())))
-        end_ = simulation_.now();
+      if (challenge_->ends_window()) end_ = simulation_.now();
     }
   }
 

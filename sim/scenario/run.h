@@ -48,7 +48,6 @@ struct RunProgress {
 struct EarlyFailure;
 class RunObserver;
 struct RareRequests;
-class StoppingRule;
 
 struct RunOptions {
   /// Called periodically on the run's thread. It may throw to stop the run. May be empty.
@@ -66,8 +65,9 @@ struct RunOptions {
   /// Whether the workload starts as if it had run for a while, so that a short run resembles the
   /// end of a long one.
   bool aged_workload{false};
-  const RareRequests* rare_requests{};  ///< internal, for load tests; may be null
-  StoppingRule* stopping_rule{};        ///< likewise
+  const RareRequests* rare_requests{};  ///< internal, for the trials of searches; may be null
+  /// How often a run of a stated length calls `progress`, at least.
+  std::int64_t progress_calls{200};
   /// Whether a run that is overloaded, or whose rate varies, is repeated with ample capacity at its
   /// peak. If not, its demand is a lower bound.
   bool measures_excess_demand{false};

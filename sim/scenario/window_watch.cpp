@@ -13,6 +13,8 @@ namespace shardsim {
 namespace {
 
 constexpr std::int64_t kLooksPerWindow = 24;
+/// A trial may end at any of many looks, and the queue of a busy node wanders.
+constexpr double kStandardErrorsOfEarlyGrowth = 4;
 
 GrowthRules growth_rules_of(const Scenario& scenario, const EarlyFailure* early) {
   GrowthRules rules = growth_rules_of_stated_length(scenario);
@@ -43,7 +45,7 @@ void WindowWatch::observe(const RunProgress& progress) {
   next_look_ += so_far / (3 * kLooksPerWindow) + Duration{1};
   certain_overload_ = excess_of_request_memory(*progress.cluster);
   if (!certain_overload_ && progress.simulated - scenario_.warmup >= early_->min_growth_time)
-    certain_overload_ = growth_.what_saturates(kClearGrowth);
+    certain_overload_ = growth_.what_saturates(kClearGrowth, kStandardErrorsOfEarlyGrowth);
   has_failed_early_ =
       certain_overload_ || static_cast<double>(progress.failed) > early_->max_errors;
 }

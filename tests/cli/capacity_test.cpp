@@ -376,13 +376,18 @@ std::string one_node(const char* arrivals, const char* events) {
 // at any rate, so it does not lower the limit of an SLO that allows those.
 TEST(Capacity, MaxThroughputSearchIncludesConfiguredFaultEvents) {
   const InFreshFolder folder{"capacity_events"};
-  const auto max_throughput = [](const char* event) {
+  const auto design_with = [](const char* event, int status) {
     std::ofstream{"c.json"} << one_node(R"({"rate": "100/s"})", event);
-    const auto found = run_capacity_json({"--seeds", "2"});
-    return found["strategies"][0]["rate_per_s"]["value"].get<double>();
+    const Spoken said = say({"capacity", "c.json", "--json", "--seeds", "2"});
+    EXPECT_EQ(said.status, status) << said.err;
+    return nlohmann::json::parse(said.out)["strategies"][0];
   };
-  EXPECT_NEAR(max_throughput(R"({"at": "0s", "slow": [0], "factor": 2, "for": "1h"})"), 500, 25);
-  EXPECT_NEAR(max_throughput(R"({"at": "5s", "crash": [0], "for": "2s"})"), 1000, 100);
+  const auto slowed = design_with(R"({"at": "0s", "slow": [0], "factor": 2, "for": "1h"})", 0);
+  EXPECT_NEAR(slowed["rate_per_s"]["value"].get<double>(), 500, 25);
+  // The only node is down for a tenth of the run, at any rate.
+  const auto crashed = design_with(R"({"at": "5s", "crash": [0], "for": "2s"})", 3);
+  EXPECT_TRUE(crashed["rate_per_s"]["value"].is_null());
+  EXPECT_NEAR(crashed["rate_of_other_checks_per_s"].get<double>(), 1000, 100);
 }
 
 TEST(Capacity, AnswersBeforeItsFurtherSearches) {

@@ -654,7 +654,8 @@ TEST_P(RandomSweepSlow, ExtrapolatedMaxThroughputIsWithinTenPercentOfCapacitySea
                                GetParam().system, seed, 3 + seed % 4, 200 + 3 * seed));
   ASSERT_EQ(say({"run", "c.json", "-o", "out", "-q"}).status, 0);
   const Capacities searched =
-      capacities(load_config("c.json", {}, built_in()), {.seeds = 2, .jobs = 1, .explain = false});
+      capacities(load_config("c.json", {}, built_in()),
+                 {.seeds = 2, .ranking_seeds = 2, .jobs = 1, .explain = false});
   const std::vector<double>& limits = searched.points[0].limits.values;
   ASSERT_EQ(limits.size(), 2U) << searched.points[0].error;
   const double extrapolated =

@@ -103,9 +103,9 @@ TEST(Evidence, ControlVariatesNarrowConfidenceIntervalsAndKeepCoverage) {
   for (std::uint32_t e = 0; e < kScenarios; ++e) {
     Series s;
     for (std::size_t i = 0; i < kPredictions; ++i)
-      s.foreseen.push_back(shares[e * kPredictions + i]);
+      s.predictions.push_back(shares[e * kPredictions + i]);
     for (std::uint16_t r = 0; r < kRuns; ++r) {
-      s.values.push_back(1.5 * s.foreseen[r] * (1 + 0.01 * draw(e, 1, r)));
+      s.values.push_back(1.5 * s.predictions[r] * (1 + 0.01 * draw(e, 1, r)));
     }
     const Estimate with = mean_of(s, 0.05);
     const Estimate without = mean_of({.values = s.values}, 0.05);

@@ -180,11 +180,12 @@ def checked(case):
     if case.feature == "full disks":  # the demand is then that for space, which no rate changes
         return
     for rate in (case.rate_at(0.2), case.rate_at(0.75), case.rate_at(2.5)):
-        warnings = case.output_of("check", rate=rate)[0]["assessment"]["warnings"]
+        challenge = case.rng.choice([{}, EMPTY_CHALLENGE])
+        warnings = case.output_of("check", rate=rate, **challenge)[0]["assessment"]["warnings"]
         warns = any(warning["setting"] == "/workload/arrivals/rate" for warning in warnings)
         demand = case.design(rate=rate)["cells"][0]["demand"]
         if demand and abs(demand - 1) > TOLERANCE and warns != (demand > 1):
-            yield f"at {rate}/s and a demand of {demand}, check {'warns' if warns else 'does not warn'}"
+            yield f"at {rate}/s and a demand of {demand}, check {'warns' if warns else 'is silent'}, with {challenge}"
 
 
 def advised(case):

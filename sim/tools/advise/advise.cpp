@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <optional>
 #include <set>
 #include <span>
 
@@ -12,7 +11,9 @@
 #include "sim/tools/advise/candidate_changes.h"
 #include "sim/tools/advise/change_trials.h"
 #include "sim/tools/config/cell_config.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/stats/slo.h"
 
@@ -29,7 +30,10 @@ double log_of_slo_ratio(double metric_to_slo_ratio) {
 /// Decides which trials run next; see advise_on().
 class ConfigChangeSearch {
  public:
-  explicit ConfigChangeSearch(ChangeTrials trials) : trials_(std::move(trials)) {}
+  /// `unchanged` is the first run of the config as it is.
+  ConfigChangeSearch(ChangeTrials trials, RunRecord unchanged) : trials_(std::move(trials)) {
+    trials_.add_run({}, std::move(unchanged));
+  }
 
   AdviceEnd search_best_changes() {
     constexpr double kSafeUsage = 0.7;  // below this SLO usage, other seeds also pass
@@ -259,7 +263,8 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   const RunEstimate whole = estimate_run_cost(*config.first);
   const double request_s = whole.reference_s / std::max(whole.requests, 1.0);
   advice.budget = options.budget > 0 ? options.budget : std::ceil(kAdviceBudgetS / request_s);
-  const ShortRun length{*config.first, advice.budget * request_s / kRunsInAdviceBudget};
+  const double run_s = advice.budget * request_s / kRunsInAdviceBudget;
+  const double run_part = shortest_part_of_run(*config.first, run_s / whole.reference_s);
   Runner runner{{.jobs = options.jobs,
                  .budget = advice.budget,
                  .progress = adapt_fraction_done_callback(options.progress),
@@ -279,39 +284,38 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   TrialCriteria criteria{config, advice};
   const std::vector<std::string> names = criteria.named_metrics();
   // The first run of the unchanged config keeps all its metrics, for the diagnosis.
-  std::optional<RunMetrics> metrics;
-  const auto run_first = [&](RunOptions run) {
+  RunMetrics metrics;
+  const auto run_first = [&](std::size_t, RunOptions run) {
     run.chance = std::ranges::any_of(names, is_random_baseline_metric);
     run.measures_excess_demand = true;  // it says how many nodes to try
-    const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
-    RunRecord record{
-        .seed = config.points.front().seed,
-        .status = RunStatus::ok,
-        .metrics =
-            MetricValues{metrics.emplace(RunMetrics::with_demand(result.metrics, result.demand)),
-                         names},
-        .requests = static_cast<double>(result.requests),
-        .events = static_cast<double>(result.events)};
+    Scenario scenario = shortened_to(run_part, config.scenario(0));
+    const Result result = run_point(scenario, run);
+    metrics = result.metrics;
+    RunRecord record{.seed = scenario.seed,
+                     .status = RunStatus::ok,
+                     .metrics = MetricValues{metrics, names},
+                     .requests = static_cast<double>(result.requests),
+                     .events = static_cast<double>(result.events)};
     if (advice.carries)
       advice.objective = default_slo_for_goal(advice.goal, record.metrics, config.notes.headroom);
     criteria.complete_run("", config, 0, run, record);
     return record;
   };
-  const RunRecord* first = runner.run({{.id = "", .replication = 0, .run = run_first}}).front();
+  const RunRecord first = runner.run(1, run_first).front();
   advice.end = AdviceEnd::stopped;
-  if (first == nullptr) return advice;
-  if (!first->error.empty()) throw_error(*first);
-  advice.first_run = first->metrics;
-  advice.offered_per_s = first->metrics.value_or(kOfferedRate, 0);
-  advice.why = bottleneck_of(*metrics, *config.first);
+  if (first.status == RunStatus::not_run) return advice;
+  if (!first.error.empty()) throw_error(first);
+  advice.first_run = first.metrics;
+  advice.offered_per_s = first.metrics.value_or(kOfferedRate, 0);
+  advice.why = bottleneck_of(metrics, *config.first);
 
-  const CandidateChanges changes{config, likely_mitigations(config, advice.why, *metrics)};
+  const CandidateChanges changes{config, likely_mitigations(config, advice.why, metrics)};
   advice.swept = changes.sweep_change_count();
   constexpr double kMaxCostFactor = 30;
-  const double budgeted_events =
-      advice.budget * request_s / kRunsInAdviceBudget / kReferenceSecondsPerEvent;
-  ConfigChangeSearch advisor{{changes, advice, options, length, runner, criteria,
-                              kMaxCostFactor * std::max(first->events, budgeted_events / 3)}};
+  const double max_events =
+      kMaxCostFactor * std::max(first.events, run_s / kReferenceSecondsPerEvent / 3);
+  ConfigChangeSearch advisor{{changes, advice, options, run_part, runner, criteria, max_events},
+                             first};
   advice.end = advisor.search_best_changes();
   advice.runs = runner.runs();
   advice.requests = runner.requests();

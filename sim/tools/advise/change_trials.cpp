@@ -5,11 +5,13 @@
 
 #include <algorithm>
 
+#include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/time_scales.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/search/design_throughput.h"
-#include "sim/tools/search/event_limit.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/values/measured_throughput.h"
@@ -51,6 +53,19 @@ ChangeTrials::Run usage_of_run(const Advice& advice, const RunRecord& record) {
   if (!failure_beyond_slo(advice, record).empty())
     run.usage = run.slo_usage = kFailedChallengeUsage * std::max(run.usage, 1.0);
   return run;
+}
+
+/// Throws RunError as soon as the run is on course for more than `max_events`, before its backlog
+/// can fill the memory.
+RunOptions with_event_limit(RunOptions options, double max_events) {
+  constexpr double kHeadStart = 0.01;  // for a load that peaks early
+  options.progress_calls = 2000;
+  options.progress = [max_events, report = std::move(options.progress)](const RunProgress& p) {
+    report(p);
+    if (static_cast<double>(p.events) > max_events * (p.completed_fraction() + kHeadStart))
+      throw RunError("its run takes far more events than its share of --budget");
+  };
+  return options;
 }
 
 }  // namespace
@@ -118,6 +133,10 @@ void TrialCriteria::complete_run(const std::string& name, const ConfigFile& tria
   run.requests += run.throughput->requests;
   run.max_throughputs = {run.throughput->rate};
   run.metrics.set(kMaxThroughput, run.throughput->rate);
+}
+
+void ChangeTrials::add_run(const ChangeSet& set, RunRecord record) {
+  runs[set].push_back(usage_of_run(advice, finished.emplace_back(std::move(record))));
 }
 
 void ChangeTrials::run_untried_change_sets(std::span<const ChangeSet> sets) {
@@ -266,35 +285,30 @@ Estimate ChangeTrials::mean_metric(const ChangeSet& set, std::string_view metric
 void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first,
                              std::uint32_t last) {
   const std::vector<std::string> metrics = criteria.named_metrics();
-  std::vector<RunRequest> requests;
-  std::vector<const ChangeSet*> set_of_request;
+  std::vector<std::pair<const ChangeSet*, std::uint32_t>> missing;
   for (const ChangeSet& set : sets) {
     const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
-    for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
-      std::string name = fmt::format("{}", fmt::join(set, "+"));
-      const auto run = [&, name, seed](const RunOptions& run_options) {
-        const ConfigFile config = *changes.config_with_changes(set);
-        Scenario scenario = length.shorten(config.scenario(0));
-        scenario.seed = replication_seed(scenario.seed, seed);
-        EventLimit limit{scenario.duration, max_events};
-        RunOptions limited = run_options;
-        limited.stopping_rule = &limit;
-        RunRecord record = simulate(scenario, limited, metrics);
-        criteria.complete_run(name, config, seed, run_options, record);
-        return record;
-      };
-      requests.push_back({name, seed, run});
-      set_of_request.push_back(&set);
-    }
+    for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed)
+      missing.emplace_back(&set, seed);
   }
-  const std::vector<const RunRecord*> records = runner.run(requests);
-  for (std::size_t i = 0; i < records.size(); ++i) {
+  std::vector<RunRecord> done =
+      runner.run(missing.size(), [&](std::size_t i, const RunOptions& run_options) {
+        const auto [set, seed] = missing[i];
+        const ConfigFile config = *changes.config_with_changes(*set);
+        Scenario scenario = shortened_to(run_part, config.scenario(0));
+        scenario.seed = replication_seed(scenario.seed, seed);
+        RunRecord record = simulate(scenario, with_event_limit(run_options, max_events), metrics);
+        criteria.complete_run(fmt::format("{}", fmt::join(*set, "+")), config, seed, run_options,
+                              record);
+        return record;
+      });
+  for (std::size_t i = 0; i < done.size(); ++i) {
+    const ChangeSet& set = *missing[i].first;
     // Some changes do not suit the config, or need more memory than there is.
-    if (records[i] == nullptr) continue;
-    if (records[i]->error.empty()) {
-      runs[*set_of_request[i]].push_back(usage_of_run(advice, *records[i]));
-    } else if (set_of_request[i]->size() == 1) {
-      errors.emplace(set_of_request[i]->front(), records[i]->error);
+    if (done[i].status == RunStatus::ok) {
+      add_run(set, std::move(done[i]));
+    } else if (!done[i].error.empty() && set.size() == 1) {
+      errors.emplace(set.front(), done[i].error);
     }
   }
   penalize_flagged_trials();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cmath>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -50,7 +51,7 @@ class TrialCriteria {
 /// under further seeds decide the final comparison.
 struct ChangeTrials {
   struct Run {
-    const RunRecord* record{};  ///< owned by the Runner
+    const RunRecord* record{};  ///< in `finished`
     double usage{};  ///< what the search minimizes: `slo_usage`, unless the trial is ruled out
     std::size_t worst_part{};  ///< index of the SLO condition with the highest usage
     double slo_usage{};
@@ -59,10 +60,11 @@ struct ChangeTrials {
   const CandidateChanges& changes;
   const Advice& advice;
   const AdviseOptions& options;
-  const ShortRun& length;
+  double run_part;  ///< of the config's length; see shortened_to()
   Runner& runner;
   TrialCriteria& criteria;
   double max_events{};  ///< a change whose run takes more is rejected
+  std::deque<RunRecord> finished{};
   std::map<ChangeSet, std::vector<Run>> runs{};
   std::set<ChangeSet> tried{};  ///< those in `runs`, and those that are invalid or failed
   std::set<ChangeSet> lossy{};  ///< those whose first run lost more data than another's
@@ -70,6 +72,8 @@ struct ChangeTrials {
   bool budget_spent{};
   std::map<std::size_t, std::string> errors{};  ///< why single changes are invalid or failed
 
+  /// Adds the set's run under its next seed.
+  void add_run(const ChangeSet& set, RunRecord record);
   /// Runs each untried set of changes once. Omits the last ones if they exceed the budget.
   void run_untried_change_sets(std::span<const ChangeSet> sets);
   /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,

@@ -11,11 +11,14 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/cell_config.h"
 #include "sim/tools/config/pinned_designs.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/search/design_throughput.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
@@ -226,7 +229,8 @@ class CrossoverSearch {
     if (map_.second)
       set.insert(set.begin(), format_setting_assignment(*map_.second, row.second_at));
     ConfigFile config = load_(std::move(set));
-    if (config.first->challenge.on && config.rank_by.empty()) config.rank_by = kChallengePeak;
+    if (throughput_need_of(config) == ThroughputNeed::unavailable && config.rank_by.empty())
+      config.rank_by = kChallengePeak;
     if (options_.metric.empty()) return config;
     config.rank_by = options_.metric;
     config.higher_is_better.reset();
@@ -284,35 +288,24 @@ class CrossoverSearch {
   std::vector<RunRecord> run_designs(const BreakevenMap::Row& row, double value,
                                      const std::vector<Selection>& designs) {
     const ConfigFile config = config_at(row, value).repeated(options_.seeds);
-    std::optional<ShortRun> length;
+    double part = 1;
     if (has_max_throughput_ && criteria_.objective.empty() &&
         std::ranges::all_of(config.points, &Point::stationary))
-      length.emplace(*config.first, kBreakevenRunS);
+      part = shortest_part_of_run(*config.first,
+                                  kBreakevenRunS / estimate_run_cost(*config.first).reference_s);
     const ThroughputNeed need = throughput_need_of(config);
     FirstSeeds meter;
-    std::vector<RunRequest> wanted;
-    for (const Selection& design : designs) {
-      const std::size_t index = first_run_of(design, config);
-      for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
-        const auto run = [&, point = point_at(row, value, design),
-                          i = index + seed](const RunOptions& options) {
-          RunRecord record =
-              simulate(length ? length->shorten(config.scenario(i)) : config.scenario(i), options,
-                       config.requested_metrics());
-          if (has_max_throughput_) add_max_throughput(meter, config, i, 1, need, record);
-          if (!has_max_throughput_) record.metrics.erase(kMaxThroughput);
-          record.metrics.keep_only(kept_metrics_);
-          record.point = point;
-          return record;
-        };
-        wanted.push_back({fmt::format("{} {} {}", row.second_at, value, index), seed, run});
-      }
-    }
-    std::vector<RunRecord> runs;
-    for (const RunRecord* run : runner_.run(wanted)) {
-      if (!run->error.empty()) throw_error(*run);
-      runs.push_back(*run);
-    }
+    std::vector<RunRecord> runs(designs.size() * options_.seeds);
+    runner_.for_each(runs.size(), [&](std::size_t i, const RunOptions& options) {
+      const Selection& design = designs[i / options_.seeds];
+      const std::size_t run = first_run_of(design, config) + i % options_.seeds;
+      RunRecord& record = runs[i] =
+          simulate(shortened_to(part, config.scenario(run)), options, config.requested_metrics());
+      if (has_max_throughput_) add_max_throughput(meter, config, run, 1, need, record);
+      if (!has_max_throughput_) record.metrics.erase(kMaxThroughput);
+      record.metrics.keep_only(kept_metrics_);
+      record.point = point_at(row, value, design);
+    });
     return runs;
   }
 

@@ -45,22 +45,6 @@ void reject_one_price_for_different_machines(const ClusterConfig& a, const Clust
       "design or with sweep.zip, or remove it to rank by cores");
 }
 
-/// Runs tasks in parallel, and throws the error of the first that has one.
-void run_tasks(Runner& runner, std::size_t count,
-               const std::function<void(std::size_t, const RunOptions&)>& task) {
-  std::vector<RunRequest> requests;
-  for (std::size_t i = 0; i < count; ++i) {
-    requests.push_back(
-        {.id = std::to_string(runner.runs() + i), .run = [&task, i](const RunOptions& options) {
-           task(i, options);
-           return RunRecord{.status = RunStatus::ok};
-         }});
-  }
-  for (const RunRecord* record : runner.run(requests)) {
-    if (!record->error.empty()) throw_error(*record);
-  }
-}
-
 class CapacitySearch {
  public:
   CapacitySearch(const ConfigFile& config, const CapacityOptions& options)
@@ -83,15 +67,15 @@ class CapacitySearch {
       tell(all.points[d] = designs_[d].result(options));
     };
     all.points.resize(count);
-    run_tasks(runner_, count, [&](std::size_t d, const RunOptions& options) {
+    runner_.for_each(count, [&](std::size_t d, const RunOptions& options) {
       designs_[d].search(options);
       if (later == 0) finish(d, options);
     });
     if (later > 0) {
-      run_tasks(runner_, count * later, [&](std::size_t i, const RunOptions& options) {
+      runner_.for_each(count * later, [&](std::size_t i, const RunOptions& options) {
         designs_[i / later].search_later_seed(static_cast<std::uint32_t>(i % later) + 1, options);
       });
-      run_tasks(runner_, count, finish);
+      runner_.for_each(count, finish);
       add_predicted_evenness(all.points);
     }
     assess_capacities(config_, options_, all);
@@ -101,9 +85,7 @@ class CapacitySearch {
         !designs_[all.best].design().has_cells()) {
       double events = 0;
       for (const DesignCapacity& design : designs_) events += design.events();
-      run_further_searches(
-          config_, options_, designs_[all.best], events, all,
-          [this](std::size_t tasks, const auto& task) { run_tasks(runner_, tasks, task); });
+      run_further_searches(config_, options_, designs_[all.best], events, all);
     }
     return all;
   }
@@ -118,13 +100,13 @@ class CapacitySearch {
       const SearchedDesign& design = designs_[d].design();
       const std::vector<double> first = design.predicted_inverse_imbalance_per_seed(kComparedSeeds);
       const auto same = std::ranges::find_if(results, [&](const SustainedLoad& other) {
-        return !other.limits.foreseen.empty() &&
-               std::equal(first.begin(), first.end(), other.limits.foreseen.begin());
+        return !other.limits.predictions.empty() &&
+               std::equal(first.begin(), first.end(), other.limits.predictions.begin());
       });
       if (!first.empty())
-        results[d].limits.foreseen = same != results.end()
-                                         ? same->limits.foreseen
-                                         : design.predicted_inverse_imbalance_per_seed();
+        results[d].limits.predictions = same != results.end()
+                                            ? same->limits.predictions
+                                            : design.predicted_inverse_imbalance_per_seed();
       results[d].limit = mean_of(results[d].limits, kDefaultAlpha);
     }
   }

@@ -23,7 +23,7 @@ std::vector<RunRecord> runs_at_limit(const SustainedLoad& design, const char* me
     if (design.error.empty()) run.metrics.set(metric, design.limits.values[seed]);
     if (design.is_estimate) run.throughput = std::make_shared<const MeasuredThroughput>();
   }
-  for (const double evenness : design.limits.foreseen)
+  for (const double evenness : design.limits.predictions)
     runs[0].predicted_imbalance.push_back(1 / evenness);
   return runs;
 }

@@ -12,6 +12,7 @@
 #include "sim/tools/capacity/sizing_output.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/search/searched_design.h"
 #include "sim/tools/stored/migrate.h"
 
@@ -100,27 +101,17 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
   const std::size_t seeds = limits.empty() ? 1 : std::min(kCurveSeeds, limits[0].seeds.size());
   // With an SLO, runs are as long as the search's, so the curve crosses it at the same rate.
   const TrialShape shape{.is_brief = !options.events, .measures_tail = options.events};
-  std::vector<RunRequest> requests;
-  for (std::size_t design = 0; design < limits.size(); ++design) {
-    for (const double load : kCurveLoads) {
-      for (std::uint32_t seed = 0; seed < seeds; ++seed) {
-        const double rate = load * limits[design].seeds[seed];
-        const auto run = [=, &own = designs[design]](const RunOptions&) {
-          return simulate(
-              plan_trial(own, {.rate = rate, .seed = seed}, own.rough_demand(), shape).scenario,
-              {.aged_workload = own.course().is_steady});
-        };
-        requests.push_back({fmt::format("{} {}", design, load), seed, run});
-      }
-    }
-  }
+  std::vector<Numbers> runs(limits.size() * kCurveLoads.size() * seeds);
   Runner runner{{.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}};
-  runner.plan_runs(static_cast<double>(requests.size()));
-  std::vector<Numbers> runs;
-  for (const RunRecord* run : runner.run(requests)) {
-    if (!run->has_metrics()) throw_error(*run);
-    runs.push_back(run->metrics.numbers());
-  }
+  runner.plan_runs(static_cast<double>(runs.size()));
+  runner.for_each(runs.size(), [&](std::size_t i, const RunOptions& /*options*/) {
+    const std::size_t design = i / seeds / kCurveLoads.size();
+    const auto seed = static_cast<std::uint32_t>(i % seeds);
+    const double rate = kCurveLoads[i / seeds % kCurveLoads.size()] * limits[design].seeds[seed];
+    const SearchedDesign& own = designs[design];
+    const TrialPlan plan = plan_trial(own, {.rate = rate, .seed = seed}, own.rough_demand(), shape);
+    runs[i] = simulate(plan.scenario, {.aged_workload = own.course().is_steady}).metrics.numbers();
+  });
   std::vector<std::vector<LoadPoint>> curves(limits.size());
   for (std::size_t i = 0; i < runs.size(); i += seeds) {
     const std::size_t design = i / seeds / kCurveLoads.size();

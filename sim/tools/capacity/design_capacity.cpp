@@ -110,7 +110,7 @@ SearchGoal DesignCapacity::goal() const {
 SearchGoal DesignCapacity::goal_with_headroom() const {
   SearchGoal wanted = goal();
   wanted.headroom = config_.notes.headroom;
-  wanted.confirms = options_.confirms;
+  wanted.confirms = options_.confirms && ranking_seeds() == 1;
   wanted.trusts_harder_values = !options_.rate;  // the placement does not change with the rate
   return wanted;
 }
@@ -177,8 +177,7 @@ double DesignCapacity::limit_of_other_checks(const LoadOutcome& failed,
                         .trusts_harder_values = !options_.rate};
   if (!options_.rate)
     return find_max_rate(trials, {.tolerance = options_.tolerance, .goal = goal}).found.rate;
-  TrialStore store{
-      [&](const TrialRequest& request) { return trials.on_nodes(request, sized_rate()); }};
+  AxisOutcomes store = trials.over_nodes(sized_rate());
   const Bracket found = find_limit(size_axis(), goal, {0}, store);
   return found.passed ? found.passed->load : NAN;
 }
@@ -206,7 +205,7 @@ SearchAxis DesignCapacity::size_axis() const {
 
 /// Uneven zones can make a size fail although a smaller one in even zones holds, so the search
 /// starts over from that one if the demand allows it.
-Bracket DesignCapacity::find_minimum(TrialStore& store) const {
+Bracket DesignCapacity::find_minimum(AxisOutcomes& store) const {
   const SearchGoal goal{.seeds = options_.seeds, .runs_all_in_full = false};
   const std::vector<std::size_t> tests = first_tests(design_.challenges().size());
   SearchAxis axis = size_axis();
@@ -220,17 +219,17 @@ Bracket DesignCapacity::find_minimum(TrialStore& store) const {
     return found;
   start_axis_at(axis, even);
   std::erase_if(axis.values, [even](double nodes) { return nodes > even; });
-  TrialStore smaller{[&](const TrialRequest& request) { return store.at(request); }};
+  AxisOutcomes smaller{[&](const TrialRequest& request) { return store.at(request); }};
   Bracket in_even_zones = find_limit(axis, goal, tests, smaller);
   return in_even_zones.passed ? in_even_zones : found;
 }
 
 void DesignCapacity::search_size(const RunOptions& options) {
   DesignTrials trials{design_, terms(options)};
-  const auto run = [&](const TrialRequest& request, std::uint32_t caches) {
-    return trials.on_nodes(request, sized_rate(), caches);
+  const auto with_caches = [&](std::uint32_t caches) {
+    return trials.over_nodes(sized_rate(), caches);
   };
-  TrialStore store{[&](const TrialRequest& request) { return run(request, 0); }};
+  AxisOutcomes store = with_caches(0);
   SizingProblem problem{.cluster = design_.scenario({}).cluster,
                         .nodes_per_shard = design_.nodes_per_shard(),
                         .min_nodes = min_cluster_size(design_, options_.spare),
@@ -239,7 +238,7 @@ void DesignCapacity::search_size(const RunOptions& options) {
                         .goal = goal_with_headroom(),
                         .challenges = design_.challenges(),
                         .may_add_caches = value_at(point_.config, kCacheCountSetting) == nullptr,
-                        .run_with_caches = run};
+                        .with_caches = with_caches};
   if (!config_.notes.is_quick) problem.minimum = find_minimum(store);
   FoundSize found = size_with_headroom(problem, store);
   describe_limit(problem.minimum ? *problem.minimum : in_place_of_minimum(found));

@@ -40,7 +40,7 @@ class DesignCapacity {
   double limit_of_other_checks(const LoadOutcome& failed, const RunOptions& options) const;
   void search_size(const RunOptions& options);
   SearchAxis size_axis() const;
-  Bracket find_minimum(TrialStore& store) const;
+  Bracket find_minimum(AxisOutcomes& store) const;
   void describe_sized_cluster();
   void describe_limit(const Bracket& found);
   void describe_load_margin(const LoadOutcome& passed);

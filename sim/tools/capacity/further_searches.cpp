@@ -13,6 +13,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/tools/config/node_rate.h"
+#include "sim/tools/runs/runner.h"
 
 namespace shardsim {
 
@@ -35,9 +36,8 @@ std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
 class FurtherSearches {
  public:
   FurtherSearches(const ConfigFile& config, const CapacityOptions& options,
-                  const DesignCapacity& best, const SustainedLoad& result,
-                  const RunTasks& run_tasks)
-      : config_(config), options_(options), best_(best), result_(result), run_tasks_(run_tasks) {}
+                  const DesignCapacity& best, const SustainedLoad& result)
+      : config_(config), options_(options), best_(best), result_(result) {}
 
   double events() const { return events_; }
 
@@ -47,9 +47,7 @@ class FurtherSearches {
     constexpr double kTolerance = 0.01;
     const Spare one{.nodes = 1};
     DesignTrials trials{design_, {.slo = options_.objective, .spare = one}};
-    TrialStore store{[&](const TrialRequest& request) {
-      return trials.on_nodes(request, options_.rate ? best_.sized_rate() : result_.max_rate);
-    }};
+    AxisOutcomes store = trials.over_nodes(options_.rate ? best_.sized_rate() : result_.max_rate);
     const std::uint32_t fewest = std::max(nodes_, min_cluster_size(design_, one));
     const double most = std::min(2.0 * nodes_ + design_.nodes_per_shard(), design_.max_nodes());
     const Bracket found = find_limit(
@@ -73,7 +71,7 @@ class FurtherSearches {
         options_.rate ? max_throughput_of(design_, {.nodes = nodes_}) : best_.under_first_seed();
     for (std::uint32_t nodes = nodes_; nodes <= largest; nodes += unit) {
       std::array<double, kSeeds> rates{};
-      run_tasks_(kSeeds, [&](std::size_t seed, const RunOptions& /*options*/) {
+      runner_.for_each(kSeeds, [&](std::size_t seed, const RunOptions& /*options*/) {
         rates[seed] = seed == 0 && nodes == nodes_
                           ? similar.rate
                           : max_throughput_of(design_, {.seed = static_cast<std::uint32_t>(seed),
@@ -111,7 +109,7 @@ class FurtherSearches {
     }
     // The first search is the unchanged baseline.
     std::vector<double> rates(costs.size() + 1);
-    run_tasks_(rates.size(), [&](std::size_t i, const RunOptions& /*options*/) {
+    runner_.for_each(rates.size(), [&](std::size_t i, const RunOptions& /*options*/) {
       JsonValue changed = fixed;
       if (i > 0) {
         set_value(changed, fmt::format("{}/{}", kServiceTimesSetting, costs[i - 1].name),
@@ -140,7 +138,7 @@ class FurtherSearches {
   const CapacityOptions& options_;
   const DesignCapacity& best_;
   const SustainedLoad& result_;
-  const RunTasks& run_tasks_;
+  Runner runner_{{.jobs = options_.jobs}};
   const SearchedDesign& design_{best_.design()};
   const std::uint32_t nodes_{options_.rate ? result_.nodes : design_.nodes()};
   std::atomic<double> events_{};  ///< whole numbers, so their sum does not depend on the threads
@@ -149,10 +147,9 @@ class FurtherSearches {
 }  // namespace
 
 void run_further_searches(const ConfigFile& config, const CapacityOptions& options,
-                          const DesignCapacity& best, double events, Capacities& found,
-                          const RunTasks& run_tasks) {
+                          const DesignCapacity& best, double events, Capacities& found) {
   const SustainedLoad& result = found.points[found.best];
-  FurtherSearches further{config, options, best, result, run_tasks};
+  FurtherSearches further{config, options, best, result};
   // A search starts only while events are left in the budget.
   constexpr double kEventBudget = 1e8;
   const auto cheap = [&] { return events + further.events() < kEventBudget; };

@@ -274,8 +274,8 @@ ConfigFile ConfigArguments::load_config_requiring_plugin_use(const Session& sess
   return loaded;
 }
 
-void SearchArguments::add_search_options(CLI::App& command, const char* seeds_help) {
-  add_value_option(command, "--seeds", seeds, "N", seeds_help)->check(CLI::Range(2, 1000));
+void SearchArguments::add_search_options(CLI::App& command, const char* seeds_help, int min_seeds) {
+  add_value_option(command, "--seeds", seeds, "N", seeds_help)->check(CLI::Range(min_seeds, 1000));
   add_jobs_option(command, jobs, "Threads [one per core]");
   add_format_option(command);
   add_verbose_option(command, verbose);

@@ -142,8 +142,8 @@ struct SearchArguments : ConfigArguments {
   std::uint32_t jobs{0};  ///< how many threads to use; 0 for one per core
 
   explicit SearchArguments(std::uint32_t default_seeds) : seeds(default_seeds) {}
-  /// Adds --seeds, --jobs, --format, --verbose, --json and --quiet.
-  void add_search_options(CLI::App& command, const char* seeds_help);
+  /// Adds --seeds, --jobs, --format, --verbose, --json and --quiet. A comparison needs two seeds.
+  void add_search_options(CLI::App& command, const char* seeds_help, int min_seeds = 2);
 };
 
 }  // namespace shardsim

@@ -25,7 +25,9 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
+#include "sim/tools/search/design_throughput.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/settings/top_settings.h"
 #include "sim/tools/stats/slo.h"
@@ -65,7 +67,7 @@ void require_several_tables(const ConfigFile& config, std::string_view format) {
 }
 
 void reject_max_throughput_under_challenges(const ConfigFile& config) {
-  if (!config.first->challenge.on ||
+  if (throughput_need_of(config) != ThroughputNeed::unavailable ||
       std::ranges::count(config.requested_metrics(), kMaxThroughput) == 0)
     return;
   throw UsageError(
@@ -263,7 +265,7 @@ class ConfigRun {
                            : execute_sweep(config_, options);
     }
     NotableRequests notable = requests_to_trace(*config_.first);
-    if (!arguments_.trace_out.empty()) run_scenario(*config_.first, {.observer = &notable});
+    if (!arguments_.trace_out.empty()) simulate(*config_.first, {.observer = &notable});
     const std::string traced = write_requested_trace(notable);
     int status = print_run_errors(folder, sweep.runs);
     if (!sweep.error.empty()) {

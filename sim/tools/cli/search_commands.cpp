@@ -72,7 +72,7 @@ struct CapacityArguments : SearchArguments {
     add_over_option(command, over);
     add_report_option(command, out);
     command.add_option("--json-out", json_out)->group("");
-    add_search_options(command, "Seeds under which a limit must hold [as in `run`]");
+    add_search_options(command, "Seeds under which a limit must hold [as in `run`]", 1);
   }
 };
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -70,6 +71,23 @@ bool make_short_run(ConfigFile& config, std::size_t point) {
   if (!report.errors.empty() || changes_in_window(scenario, full.duration)) return false;
   cell.config = std::move(shortened);
   return true;
+}
+
+double shortest_part_of_run(const Scenario& scenario, double wanted) {
+  if (!scenario.has_static_cluster() || scenario.challenge.on) return 1;
+  const double min_part = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
+  return std::min(1.0, std::max(wanted, min_part));
+}
+
+Scenario shortened_to(double part, Scenario scenario) {
+  if (part == 1) return scenario;
+  const auto shorter = [part](Duration d) {
+    return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part)};
+  };
+  scenario.duration = shorter(scenario.duration);
+  // Without a longer warm-up, empty queues and cold caches would weigh more in a shorter run.
+  scenario.warmup = std::max(shorter(scenario.warmup), scenario.duration / 4);
+  return scenario;
 }
 
 }  // namespace shardsim

@@ -124,6 +124,11 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
           *scenario, runs.emplace_back(), predicts_load ? goal : PilotGoal::estimate_cost, decisive,
           of_design);
       of_design = runs.back().pilot;
+      // A problem lists designs that are meant to fail.
+      if (!point.challenge.empty() && points > config.challenges.size())
+        std::erase_if(found, [](const Problem& p) {
+          return p.predicts == Problem::Prediction::lasting_overload;
+        });
       // Warnings about likely config mistakes come first, since those may cause the others.
       for (const auto warning_of : {contradicting_default_warning, retention_in_minutes_warning}) {
         if (const auto p = warning_of(point.config)) found.insert(found.begin(), *p);

@@ -15,7 +15,7 @@
 #include "sim/tools/fit/measured_system.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/own_files.h"
-#include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 
 namespace shardsim {
 

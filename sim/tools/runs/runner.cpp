@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <atomic>
 #include <cmath>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <numeric>
 
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
-#include "sim/metrics/headline_metrics.h"
 #include "sim/plugins/plugin_names.h"
-#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
@@ -230,24 +229,23 @@ void Runner::report_progress() const {
                      .requests = requests_ + running_requests_});
 }
 
-std::vector<const RunRecord*> Runner::run(const std::vector<RunRequest>& requests) {
-  std::vector<std::pair<const RunRequest*, RunRecord*>> missing;
-  std::vector<const RunRecord*> all;
-  for (const RunRequest& request : requests) {
-    const auto [entry, is_new] = known_.try_emplace({request.id, request.replication});
-    if (is_new) missing.emplace_back(&request, &entry->second);
-    all.push_back(&entry->second);
+std::vector<RunRecord> Runner::run(
+    std::size_t count, const std::function<RunRecord(std::size_t, const RunOptions&)>& task) {
+  return run_tasks_with_progress(count, options_.progress_within_runs,
+                                 [&](std::size_t i, RunRecord& record, const auto& progress) {
+                                   record = task(i, {.progress = progress, .chance = false});
+                                 });
+}
+
+void Runner::for_each(std::size_t count,
+                      const std::function<void(std::size_t, const RunOptions&)>& task) {
+  const auto run_task = [&](std::size_t i, const RunOptions& options) {
+    task(i, options);
+    return RunRecord{.status = RunStatus::ok};
+  };
+  for (const RunRecord& record : run(count, run_task)) {
+    if (!record.error.empty()) throw_error(record);
   }
-  std::vector<RunRecord> records = run_tasks_with_progress(
-      missing.size(), options_.progress_within_runs,
-      [&](std::size_t i, RunRecord& record, const auto& progress) {
-        record = missing[i].first->run({.progress = progress, .chance = false});
-      });
-  for (std::size_t i = 0; i < missing.size(); ++i) *missing[i].second = std::move(records[i]);
-  for (const RunRecord*& record : all) {
-    if (record->status == RunStatus::not_run) record = nullptr;
-  }
-  return all;
 }
 
 std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std::size_t> runs,
@@ -325,53 +323,10 @@ std::size_t Runner::runs_left_in_budget(double budget_fraction) const {
       std::max((budget_fraction * options_.budget - requests_) / each, 0.0));
 }
 
-RunRecord simulate(const Scenario& scenario, const RunOptions& options,
-                   const std::vector<std::string>& extra_metrics) {
-  RunOptions with_metrics = options;
-  with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
-  with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
-  with_metrics.measures_excess_demand = std::ranges::any_of(extra_metrics, is_demand_metric);
-  return record_of_run(scenario, run_scenario(scenario, with_metrics), extra_metrics);
-}
-
-RunRecord record_of_run(const Scenario& scenario, RunResult result,
-                        const std::vector<std::string>& extra_metrics) {
-  MetricValues metrics{RunMetrics::with_demand(std::move(result.metrics), result.demand),
-                       extra_metrics};
-  metrics.drop_json();
-  return {.seed = scenario.seed,
-          .status = RunStatus::ok,
-          .metrics = std::move(metrics),
-          .requests = static_cast<double>(result.requests),
-          .events = static_cast<double>(result.events),
-          .wall_s = result.wall_s};
-}
-
 void throw_error(const RunRecord& run) {
   if (run.exception) std::rethrow_exception(run.exception);
   if (run.status == RunStatus::invalid_config) throw UsageError(run.error);
   throw RunError(run.error);
-}
-
-ShortRun::ShortRun(const Scenario& scenario, double takes_s)
-    : whole_s_(estimate_run_cost(scenario).reference_s),
-      part_(fraction(scenario, takes_s / whole_s_)) {}
-
-double ShortRun::fraction(const Scenario& scenario, double wanted) {
-  if (!scenario.has_static_cluster() || scenario.challenge.on) return 1;
-  const double min_part = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
-  return std::min(1.0, std::max(wanted, min_part));
-}
-
-Scenario ShortRun::shorten(Scenario scenario) const {
-  if (part_ == 1) return scenario;
-  const auto shorter = [this](Duration d) {
-    return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part_)};
-  };
-  scenario.duration = shorter(scenario.duration);
-  // Without a longer warm-up, empty queues and cold caches would weigh more in a shorter run.
-  scenario.warmup = std::max(shorter(scenario.warmup), scenario.duration / 4);
-  return scenario;
 }
 
 }  // namespace shardsim

@@ -3,8 +3,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
-#include <map>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <span>
@@ -42,22 +40,13 @@ struct RunnerOptions {
   std::function<void(const RunnerProgress&)> progress{};
   /// The cancellation check, polled from any thread; true aborts all runs. May be empty.
   std::function<bool()> stop{};
-  /// Also report progress within the runs of a RunRequest; for a few long runs.
+  /// Also report progress within the tasks of a search; for a few long runs.
   bool progress_within_runs{};
 };
 
 /// Adapts a progress callback that takes only the completed fraction; empty stays empty.
 std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
     std::function<void(double)> callback);
-
-/// A request for one simulation run, issued by a search such as `capacity`.
-struct RunRequest {
-  std::string id;  ///< equal ids and replications always stand for the same run
-  std::uint32_t replication{};
-  /// Called in any thread, and passes the options on to simulate(). May throw UsageError or
-  /// RunError.
-  std::function<RunRecord(const RunOptions& options)> run;
-};
 
 /// The predicted CPU time of one run of a sweep's point.
 struct PointCost {
@@ -118,9 +107,13 @@ class Runner {
  public:
   explicit Runner(RunnerOptions options) : options_(std::move(options)) {}
 
-  /// Executes the requests that it has not seen yet. Returns the records in the order of the
-  /// requests, with null for runs that were stopped.
-  std::vector<const RunRecord*> run(const std::vector<RunRequest>& requests);
+  /// Executes the tasks of a search in parallel. Each gets its index, and the options to pass on to
+  /// simulate(). The record of a task that throws has the error, and that of a stopped one the
+  /// status not_run.
+  std::vector<RunRecord> run(std::size_t count,
+                             const std::function<RunRecord(std::size_t, const RunOptions&)>& task);
+  /// The same for tasks that keep their own results. Throws the error of the first that has one.
+  void for_each(std::size_t count, const std::function<void(std::size_t, const RunOptions&)>& task);
 
   /// Executes the runs of a config that have these indices, and saves each result at once. A run
   /// whose result is in the folder, from the same config, seed and model version, is read instead.
@@ -152,7 +145,6 @@ class Runner {
   void report_progress() const;
 
   RunnerOptions options_;
-  std::map<std::pair<std::string, std::uint32_t>, RunRecord> known_;
   std::mutex mutex_;  ///< guards the counters below while tasks run
   double planned_{1};
   std::size_t runs_{};
@@ -164,36 +156,7 @@ class Runner {
   bool stopped_{};
 };
 
-/// Runs a scenario for RunRequest::run. Costly metrics are computed only if `extra_metrics` names
-/// them.
-RunRecord simulate(const Scenario& scenario, const RunOptions& options,
-                   const std::vector<std::string>& extra_metrics = {});
-
-/// The record of a finished run, which has no file.
-RunRecord record_of_run(const Scenario& scenario, RunResult result,
-                        const std::vector<std::string>& extra_metrics);
-
 /// Throws the error of a failed run, as UsageError or RunError.
 [[noreturn]] void throw_error(const RunRecord& run);
-
-/// Shortens the runs of a config and of its variants to one length, so that they are comparable.
-/// The first quarter of a shortened run is warm-up. Runs with events or faults keep their length,
-/// because those have fixed times.
-class ShortRun {
- public:
-  /// Each run takes up to `takes_s` of CPU time, but simulates at least a second, so that requests
-  /// can reach their timeout.
-  ShortRun(const Scenario& scenario, double takes_s);
-
-  /// The fraction of a run that remains if `wanted` is asked for.
-  static double fraction(const Scenario& scenario, double wanted);
-
-  Scenario shorten(Scenario scenario) const;
-  double takes_s() const { return part_ * whole_s_; }
-
- private:
-  double whole_s_;
-  double part_;
-};
 
 }  // namespace shardsim

@@ -1,5 +1,6 @@
 #include "sim/tools/runs/trials.h"
 
+#include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -8,9 +9,9 @@
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/engine/check.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/runs/runner.h"
 #include "sim/tools/stored/migrate.h"
 
 namespace shardsim {
@@ -44,7 +45,29 @@ void rename_challenge(std::string& metrics, const std::string& from, const std::
   metrics.replace(at, old_member.size(), name_member_text(to));
 }
 
+RunRecord record_of_run(const Scenario& scenario, RunResult result,
+                        const std::vector<std::string>& extra_metrics) {
+  MetricValues metrics{RunMetrics::with_demand(std::move(result.metrics), result.demand),
+                       extra_metrics};
+  metrics.drop_json();
+  return {.seed = scenario.seed,
+          .status = RunStatus::ok,
+          .metrics = std::move(metrics),
+          .requests = static_cast<double>(result.requests),
+          .events = static_cast<double>(result.events),
+          .wall_s = result.wall_s};
+}
+
 }  // namespace
+
+RunRecord simulate(const Scenario& scenario, const RunOptions& options,
+                   const std::vector<std::string>& extra_metrics) {
+  RunOptions with_metrics = options;
+  with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
+  with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
+  with_metrics.measures_excess_demand = std::ranges::any_of(extra_metrics, is_demand_metric);
+  return record_of_run(scenario, run_scenario(scenario, with_metrics), extra_metrics);
+}
 
 RunResult Trials::run_cell(Scenario& scenario, bool is_applicable, const RunOptions& options) {
   constexpr std::size_t kMaxBytes = 64 << 20;

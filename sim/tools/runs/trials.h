@@ -6,11 +6,19 @@
 #include <mutex>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sim/scenario/run.h"
 #include "sim/tools/values/run_record.h"
 
+// The commands simulate only through this file, and through run_point() for a whole result.
+
 namespace shardsim {
+
+/// Runs a trial that has no result file. Costly metrics are computed only if `extra_metrics` names
+/// them.
+RunRecord simulate(const Scenario& scenario, const RunOptions& options,
+                   const std::vector<std::string>& extra_metrics = {});
 
 /// The cells that a scorecard simulates, each once. The metrics are bit-identical to those of own
 /// runs. Thread-safe.

@@ -5,7 +5,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin.h"
-#include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -36,7 +36,7 @@ MeasuredThroughput FirstSeeds::measure(const std::string& name, std::uint32_t re
 }
 
 ThroughputNeed throughput_need_of(const ConfigFile& config) {
-  if (config.first->challenge.on) return ThroughputNeed::none;
+  if (config.first->challenge.on) return ThroughputNeed::unavailable;
   if (std::ranges::count(config.requested_metrics(), kMaxThroughput) > 0)
     return ThroughputNeed::named;
   if (config.points.size() <= config.replications) return ThroughputNeed::none;

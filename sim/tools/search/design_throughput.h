@@ -36,12 +36,16 @@ class FirstSeeds {
 
 /// What a config's runs need to know of max throughput, beyond their own estimates.
 enum class ThroughputNeed : std::uint8_t {
+  unavailable,  ///< its challenges run at the configured rate; `capacity` searches in them
   none,
   column,   ///< an estimate will do
   ranking,  ///< it must be confirmed, and omits the events and faults
   named,    ///< it includes the events and faults
 };
 ThroughputNeed throughput_need_of(const ConfigFile& config);
+
+/// Whether runs need more than their own estimates.
+inline bool needs_measurement(ThroughputNeed need) { return need > ThroughputNeed::none; }
 
 /// Whether the point's max throughput takes a longer search than the need is worth.
 bool skips_max_throughput(const Point& point, ThroughputNeed need);

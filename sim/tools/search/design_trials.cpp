@@ -12,7 +12,7 @@
 #include "sim/scenario/window_watch.h"
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
@@ -67,43 +67,44 @@ MetricValues DesignTrials::measure(const Scenario& scenario, RunOptions options,
   return std::move(record.metrics);
 }
 
+bool DesignTrials::is_waived(DesignCheck check) const {
+  return std::ranges::count(terms_.waived, check) > 0;
+}
+
 LoadOutcome DesignTrials::judged(MetricValues run, double rate) const {
   LoadOutcome outcome = outcome_of_run(std::move(run), rate, terms_.slo);
-  const auto is_waived = [this](DesignCheck check) {
-    return std::ranges::count(terms_.waived, check) > 0;
-  };
-  if (std::erase_if(outcome.failed_checks, is_waived) > 0 && outcome.failed_checks.empty())
+  const auto is_ignored = [this](DesignCheck check) { return is_waived(check); };
+  if (std::erase_if(outcome.failed_checks, is_ignored) > 0 && outcome.failed_checks.empty())
     outcome.failure.clear();
   if (is_waived(DesignCheck::limit)) {
     outcome.space_usage = 0;
     outcome.needs.demand[ResourceKind::disk_space] =
         outcome.needs.demand[ResourceKind::memory_space] = 0;
   }
-  // The burst of a rate limit hides its rejections from a trial.
-  const ResourceDescription& limit = description_of(ResourceKind::key_rate);
-  if (outcome.passes() && !design_.has_cells() && (*outcome.metrics)[limit.utilization] > 1 &&
-      !is_waived(DesignCheck::errors) &&
-      std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
-    outcome.failure = limit.phrase() + " is saturated";
   outcome.fails_at_any_load = outcome.fails_at_any_load && terms_.waived.empty();
   return outcome;
 }
 
-void DesignTrials::add_spare_failure(const TrialPoint& point, Scenario& scenario) {
+void DesignTrials::add_spare_failure(const TrialPoint& point, Scenario& scenario,
+                                     const std::function<Scenario()>& make_probe,
+                                     const RunOptions& options) {
   if (!point.has_spare_failure) return;
   const std::pair key{scenario.cluster.nodes, point.seed};
   if (!failures_.contains(key)) {
     failures_[key] = worst_case_failure(terms_.spare, scenario, [&](const EventConfig& failure) {
-      Scenario brief =
-          design_.has_cells()
-              ? design_.cell(point, false)
-              : plan(point, design_.rough_demand(point.nodes), {.is_brief = true}).scenario;
-      add_permanent_failure(failure, brief);
-      return measure(brief, {.aged_workload = design_.course().is_steady && !design_.has_cells()},
-                     false);
+      Scenario probe = make_probe();
+      add_permanent_failure(failure, probe);
+      return measure(probe, options, false);
     });
   }
   add_permanent_failure(failures_[key], scenario);
+}
+
+void DesignTrials::add_spare_failure(const TrialPoint& point, TrialPlan& planned) {
+  const auto brief = [&] {
+    return plan(point, design_.rough_demand(point.nodes), {.is_brief = true}).scenario;
+  };
+  add_spare_failure(point, planned.scenario, brief, {.aged_workload = design_.course().is_steady});
 }
 
 TrialPlan DesignTrials::plan(const TrialPoint& point, const RequestDemand& demand,
@@ -135,7 +136,7 @@ void DesignTrials::add_errors_of_bursts(const TrialPoint& point, const RequestDe
   for (const RareClass& c : absent) untried_share += c.share;
   for (const RareClass& burst : absent) {
     TrialPlan planned = plan(point, demand, {.burst = &burst});
-    add_spare_failure(point, planned.scenario);
+    add_spare_failure(point, planned);
     const RareRequests rare{demand.rare_classes, &burst};
     const EarlyFailure only_by_memory{HUGE_VAL, Duration::max()};
     const MetricValues run = measure(
@@ -170,8 +171,7 @@ double DesignTrials::max_errors_in(const TrialPlan& plan, const TrialPoint& poin
   constexpr double kLightLoad = 0.25;
   const Goal goal = goal_of(terms_.slo);
   const auto has_own_bound = [&](const Operation& o) { return goal.has_own_error_bound(o.name); };
-  if (load < kLightLoad || design_.course().is_trace ||
-      std::ranges::count(terms_.waived, DesignCheck::errors) > 0 ||
+  if (load < kLightLoad || design_.course().is_trace || is_waived(DesignCheck::errors) ||
       std::ranges::any_of(plan.scenario.operations(), has_own_bound))
     return HUGE_VAL;
   // The allowance for chance in the number of requests is far above its standard error.
@@ -198,20 +198,25 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
     shape.is_brief = 3 * brief.window() < 2 * planned.window();
     if (shape.is_brief) planned = std::move(brief);
   }
-  Scenario& scenario = planned.scenario;
-  add_spare_failure(point, scenario);
+  add_spare_failure(point, planned);
 
   const EarlyFailure early{max_errors_in(planned, point, load),
                            time_to_show_overload(planned, demand, load)};
   const RareRequests rare{demand.rare_classes};
   const bool is_steady = design_.course().is_steady;
   LoadOutcome outcome =
-      judged(measure(scenario,
+      judged(measure(planned.scenario,
                      {.aged_workload = is_steady,
                       .rare_requests = is_steady && !rare.classes.empty() ? &rare : nullptr,
                       .early_failure = &early},
                      effort.measures_overload),
              point.rate);
+  // The burst of a rate limit hides its rejections from a trial.
+  const ResourceDescription& limit = description_of(ResourceKind::key_rate);
+  if (outcome.passes() && (*outcome.metrics)[limit.utilization] > 1 &&
+      !is_waived(DesignCheck::errors) &&
+      std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
+    outcome.failure = limit.phrase() + " is saturated";
   if (outcome.passes() && is_steady && can_run_confirm(demand))
     add_errors_of_bursts(point, demand, seconds(planned.window()), outcome);
   outcome.is_short = shape.is_brief;
@@ -222,7 +227,7 @@ LoadOutcome DesignTrials::run(TrialPoint point, const TrialEffort& effort) {
   point.has_spare_failure = terms_.spare.any() && point.challenge == 0;
   if (!design_.has_cells()) return run_planned(point, effort);
   Scenario cell = design_.cell(point, effort.may_be_short && !point.has_spare_failure);
-  add_spare_failure(point, cell);
+  add_spare_failure(point, cell, [&] { return design_.cell(point, false); }, {});
   return judged(measure(cell, {}, true), point.rate);
 }
 
@@ -259,13 +264,15 @@ LoadOutcome DesignTrials::at_rate(const TrialRequest& request, std::uint32_t nod
   return outcome;
 }
 
-LoadOutcome DesignTrials::on_nodes(const TrialRequest& request, double rate, std::uint32_t caches) {
-  const auto nodes = static_cast<std::uint32_t>(request.value);
-  LoadOutcome outcome = run_or_invalid({request.test, rate, nodes, caches, request.seed},
-                                       {request.may_be_short}, request.value);
-  if (!outcome.passes() && outcome.metrics)
-    outcome.is_hopeless = fails_on_any_cluster(outcome, terms_.spare);
-  return outcome;
+AxisOutcomes DesignTrials::over_nodes(double rate, std::uint32_t caches) {
+  return AxisOutcomes{[this, rate, caches](const TrialRequest& request) {
+    const auto nodes = static_cast<std::uint32_t>(request.value);
+    LoadOutcome outcome = run_or_invalid({request.test, rate, nodes, caches, request.seed},
+                                         {request.may_be_short}, request.value);
+    if (!outcome.passes() && outcome.metrics)
+      outcome.is_hopeless = fails_on_any_cluster(outcome, terms_.spare);
+    return outcome;
+  }};
 }
 
 }  // namespace shardsim

@@ -7,11 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "sim/tools/search/axis_outcomes.h"
 #include "sim/tools/search/load_outcome.h"
 #include "sim/tools/search/searched_design.h"
 #include "sim/tools/search/spare.h"
 #include "sim/tools/search/trial_plan.h"
-#include "sim/tools/search/trial_store.h"
 
 namespace shardsim {
 
@@ -48,8 +48,9 @@ class DesignTrials {
   LoadOutcome run(TrialPoint point, const TrialEffort& effort);
   /// The trial of a search over rates, on these nodes or the configured ones.
   LoadOutcome at_rate(const TrialRequest& request, std::uint32_t nodes, TrialEffort effort);
-  /// The trial of a search over cluster sizes, at this rate or the configured one.
-  LoadOutcome on_nodes(const TrialRequest& request, double rate, std::uint32_t caches = 0);
+  /// The trials of a search over cluster sizes, at this rate and count of caches, or the configured
+  /// ones. They refer to this object.
+  AxisOutcomes over_nodes(double rate, std::uint32_t caches = 0);
 
   double requests() const { return requests_; }  ///< simulated so far
   double events() const { return events_; }
@@ -65,7 +66,11 @@ class DesignTrials {
                             LoadOutcome& outcome);
   MetricValues measure(const Scenario& scenario, RunOptions options, bool measures_overload);
   LoadOutcome judged(MetricValues run, double rate) const;
-  void add_spare_failure(const TrialPoint& point, Scenario& scenario);
+  bool is_waived(DesignCheck check) const;
+  /// Chooses the failure by running a probe with each candidate.
+  void add_spare_failure(const TrialPoint& point, Scenario& scenario,
+                         const std::function<Scenario()>& make_probe, const RunOptions& options);
+  void add_spare_failure(const TrialPoint& point, TrialPlan& planned);
 
   const SearchedDesign& design_;
   TrialTerms terms_;

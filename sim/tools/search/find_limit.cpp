@@ -29,7 +29,7 @@ class LimitFinder {
  public:
   /// Short runs of the tests in `refuted` are ignored, since a full run has contradicted one.
   LimitFinder(const SearchAxis& axis, const SearchGoal& goal, const std::vector<std::size_t>& tests,
-              const std::set<std::size_t>& refuted, TrialStore& trials)
+              const std::set<std::size_t>& refuted, AxisOutcomes& trials)
       : axis_(axis), goal_(goal), trials_(trials), values_(axis.values) {
     SHARDSIM_CHECK(!values_.empty() && !tests.empty(), "a search has values and tests");
     if (axis.is_capacity) std::ranges::reverse(values_);
@@ -383,7 +383,7 @@ class LimitFinder {
 
   const SearchAxis& axis_;
   const SearchGoal& goal_;
-  TrialStore& trials_;
+  AxisOutcomes& trials_;
   std::vector<double> values_;  ///< by position
   std::vector<Test> tests_;
   int end_{static_cast<int>(values_.size())};  ///< the easiest position that is ruled out
@@ -394,7 +394,7 @@ class LimitFinder {
 }  // namespace
 
 Bracket find_limit(const SearchAxis& axis, const SearchGoal& goal,
-                   const std::vector<std::size_t>& tests, TrialStore& trials) {
+                   const std::vector<std::size_t>& tests, AxisOutcomes& trials) {
   std::set<std::size_t> refuted;
   while (true) {
     Bracket found = LimitFinder{axis, goal, tests, refuted, trials}.find();

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "sim/tools/search/axis_outcomes.h"
 #include "sim/tools/search/search_axis.h"
 #include "sim/tools/search/search_goal.h"
-#include "sim/tools/search/trial_store.h"
 
 // The search for the hardest value that meets a goal: the fewest nodes, caches or cores, or the
 // highest strength or rate. docs/searches.md has the method.
@@ -35,7 +35,7 @@ struct Bracket {
 /// narrowed in the limiting test alone, and the others run at its passing end. One that fails there
 /// becomes the limiting test. Short runs find the bracket, and full runs confirm both its ends.
 Bracket find_limit(const SearchAxis& axis, const SearchGoal& goal,
-                   const std::vector<std::size_t>& tests, TrialStore& trials);
+                   const std::vector<std::size_t>& tests, AxisOutcomes& trials);
 
 /// The tests 0 to `count` - 1.
 std::vector<std::size_t> first_tests(std::size_t count);

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/limit_usage.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/judged_runs.h"
-#include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/values/run_record.h"
 
 namespace shardsim {

@@ -81,7 +81,6 @@ class RateFinder {
 
   LoadOutcome run(TrialRequest request) {
     request.seed += search_.seed;
-    if (design_.has_cells()) return trials_.at_rate(request, search_.nodes, {});
     request.may_be_short = request.may_be_short &&
                            (trusts_short_trials_ || !(request.value == below_bound_ && has_slo_));
     LoadOutcome trial =
@@ -110,10 +109,11 @@ class RateFinder {
     const bool agrees = trial.passes() ? trial.load == below_bound_ && run[kErrorRate] == 0
                                        : trial.load == above_bound_ &&
                                              trial.needs.highest_load().demand > kSaturated;
-    if (agrees || trusts_short_trials_) trial.is_short = false;
+    // A run with blind spots is no evidence where it is undecided.
+    if ((agrees || trusts_short_trials_) && !trial.short_cell) trial.is_short = false;
   }
 
-  void add_rate_with(SearchGoal headroom) {
+  void add_rate_with(const SearchGoal& headroom) {
     const LoadOutcome& passed = result_.bracket.passed.value();
     const double wanted = 1 - headroom.headroom.value_or(0);
     if (found_.rate <= below_bound_ && passed.space_usage <= wanted) {
@@ -123,7 +123,6 @@ class RateFinder {
     std::erase_if(axis_.values, [&](double rate) { return rate > passed.load; });
     // A higher rate has passed, so a trial only has to measure the demand.
     trusts_short_trials_ = true;
-    headroom.confirms = headroom.confirms && design_.has_cells();
     if (const Bracket found = find_limit(axis_, headroom, tests_, store_); found.passed)
       result_.with_headroom = found.passed->load;
   }
@@ -133,7 +132,7 @@ class RateFinder {
   const SearchedDesign& design_{trials_.design()};
   const bool has_slo_{!trials_.terms().slo.empty()};
   const std::vector<std::size_t> tests_{first_tests(design_.challenges().size())};
-  TrialStore store_{[this](const TrialRequest& request) { return run(request); }};
+  AxisOutcomes store_{[this](const TrialRequest& request) { return run(request); }};
   SearchAxis axis_;
   double below_bound_{};
   double above_bound_{};

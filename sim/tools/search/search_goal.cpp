@@ -37,8 +37,8 @@ bool SearchGoal::needs_confirmation(const LoadOutcome& passed) const {
          is_close_to_threshold(passed.demand(), *headroom, passed.top_10_share);
 }
 
-CheckedTrial check_under_further_seeds(const SearchGoal& goal, TrialStore& trials, std::size_t test,
-                                       double value) {
+CheckedTrial check_under_further_seeds(const SearchGoal& goal, AxisOutcomes& trials,
+                                       std::size_t test, double value) {
   const LoadOutcome& own = trials.at({test, value});
   SeedCheck check{own.challenge, 0, 0, own.demand(), own.demand(), own.top_10_share};
   std::vector<const LoadOutcome*> met;

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/tools/search/trial_store.h"
+#include "sim/tools/search/axis_outcomes.h"
 #include "sim/tools/values/seed_check.h"
 
 namespace shardsim {
@@ -41,7 +41,7 @@ struct CheckedTrial {
 };
 
 /// Repeats a trial that meets the goal under further seeds.
-CheckedTrial check_under_further_seeds(const SearchGoal& goal, TrialStore& trials, std::size_t test,
-                                       double value);
+CheckedTrial check_under_further_seeds(const SearchGoal& goal, AxisOutcomes& trials,
+                                       std::size_t test, double value);
 
 }  // namespace shardsim

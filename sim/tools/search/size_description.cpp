@@ -12,8 +12,8 @@
 
 #include "sim/cluster/work_counters.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/move_times.h"
-#include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/search/cluster_size.h"
 
 namespace shardsim {
@@ -57,7 +57,7 @@ void describe_size_limit(const LoadOutcome& failed, double headroom, SizedCluste
 }
 
 /// Those on this many nodes, under the stated seeds.
-SizeTrials trials_of_size(const SizingProblem& problem, const TrialStore& trials, double nodes) {
+SizeTrials trials_of_size(const SizingProblem& problem, const AxisOutcomes& trials, double nodes) {
   SizeTrials all;
   for (std::size_t test = 0; test < problem.challenges.size(); ++test) {
     for (std::uint32_t seed = 0; seed < problem.goal.seeds; ++seed) {
@@ -146,7 +146,7 @@ void count_machines(const SizingProblem& problem, const SizeTrials& trials, Size
 
 }  // namespace
 
-void describe_size(const SizingProblem& problem, const Bracket& found, const TrialStore& trials,
+void describe_size(const SizingProblem& problem, const Bracket& found, const AxisOutcomes& trials,
                    SizedCluster& sized) {
   const double headroom = problem.goal.headroom.value_or(0);
   if (found.failed) describe_size_limit(*found.failed, headroom, sized);

@@ -6,8 +6,8 @@
 #include <numeric>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/products/products.h"
-#include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/search/size_description.h"
 
@@ -17,7 +17,7 @@ namespace {
 
 class ClusterSizer {
  public:
-  ClusterSizer(const SizingProblem& problem, TrialStore& trials)
+  ClusterSizer(const SizingProblem& problem, AxisOutcomes& trials)
       : p_(problem), default_trials_(trials) {
     caches_goal_.only = {ResourceKind::caches, ResourceKind::cache_network};
     if (p_.may_add_caches)
@@ -65,14 +65,11 @@ class ClusterSizer {
   bool add_caches(const LoadOutcome& failed, std::size_t test) {
     constexpr double kMaxGrowth = 100;
     const double now = (*failed.metrics)[kCacheMachineCount];
-    const auto store_with = [this](double caches) -> TrialStore& {
+    const auto store_with = [this](double caches) -> AxisOutcomes& {
       const auto count = static_cast<std::uint32_t>(caches);
-      const auto run = [this, count](const TrialRequest& r) {
-        return p_.run_with_caches(r, count);
-      };
-      return with_more_caches_.try_emplace(count, run).first->second;
+      return with_more_caches_.try_emplace(count, p_.with_caches(count)).first->second;
     };
-    TrialStore by_caches{[&](const TrialRequest& request) {
+    AxisOutcomes by_caches{[&](const TrialRequest& request) {
       LoadOutcome trial =
           store_with(request.value).at({test, failed.load, request.seed, request.may_be_short});
       trial.load = request.value;
@@ -110,9 +107,9 @@ class ClusterSizer {
   }
 
   const SizingProblem& p_;
-  TrialStore& default_trials_;
-  TrialStore* trials_{&default_trials_};  ///< with the caches chosen so far
-  std::map<std::uint32_t, TrialStore> with_more_caches_;
+  AxisOutcomes& default_trials_;
+  AxisOutcomes* trials_{&default_trials_};  ///< with the caches chosen so far
+  std::map<std::uint32_t, AxisOutcomes> with_more_caches_;
   SearchGoal goal_{p_.goal};
   SearchGoal caches_goal_{p_.goal};
   const std::uint32_t zones_{p_.cluster.product->is_unsharded
@@ -123,7 +120,7 @@ class ClusterSizer {
 
 }  // namespace
 
-FoundSize size_with_headroom(const SizingProblem& problem, TrialStore& trials) {
+FoundSize size_with_headroom(const SizingProblem& problem, AxisOutcomes& trials) {
   return ClusterSizer{problem, trials}.size();
 }
 

@@ -25,8 +25,8 @@ struct SizingProblem {
   std::optional<Bracket> minimum{};
   std::vector<std::string> challenges{};  ///< by test; without challenges, one empty name
   bool may_add_caches{};
-  /// A trial on that many nodes, with a count of caches other than the config's.
-  std::function<LoadOutcome(const TrialRequest&, std::uint32_t caches)> run_with_caches{};
+  /// The trials over the nodes, with a count of caches other than the config's.
+  std::function<AxisOutcomes(std::uint32_t caches)> with_caches{};
 };
 
 struct FoundSize {
@@ -35,6 +35,6 @@ struct FoundSize {
 };
 
 /// `trials` are those over the nodes, with the config's caches.
-FoundSize size_with_headroom(const SizingProblem& problem, TrialStore& trials);
+FoundSize size_with_headroom(const SizingProblem& problem, AxisOutcomes& trials);
 
 }  // namespace shardsim

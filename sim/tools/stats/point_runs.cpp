@@ -44,10 +44,10 @@ Series PointRuns::series(const std::string& metric_name) const {
   const std::vector<double>& measured = runs.front()->max_throughputs;
   if (s.values.size() == 1 && metric == kMaxThroughput && !measured.empty()) s.values = measured;
   if (s.values.size() > 1 && is_determined_by_placement(metric))
-    s.foreseen = runs.front()->predicted_imbalance;
+    s.predictions = runs.front()->predicted_imbalance;
   if (s.values.size() > 1 && metric == kMaxThroughput) {
     // The most loaded node limits the throughput, so the control variate is 1 / imbalance.
-    for (const double skew : runs.front()->predicted_imbalance) s.foreseen.push_back(1 / skew);
+    for (const double skew : runs.front()->predicted_imbalance) s.predictions.push_back(1 / skew);
   }
   const Numbers& biases = runs.front()->short_run_bias;
   if (const auto found = biases.find(metric); found != biases.end()) s.bias = found->second;

@@ -37,7 +37,7 @@ struct MeanResiduals {
 };
 
 MeanResiduals mean_and_residuals(const Series& s) {
-  MeanResiduals p{.value = mean(s.values), .runs = s.values, .predicted = s.foreseen};
+  MeanResiduals p{.value = mean(s.values), .runs = s.values, .predicted = s.predictions};
   const std::size_t n = s.values.size();
   if (n == 1 && !s.batches.empty()) {
     p.runs = s.batches;
@@ -45,15 +45,15 @@ MeanResiduals mean_and_residuals(const Series& s) {
     for (double& x : p.runs) x -= middle;
     return p;
   }
-  const double known = s.foreseen.size() < n ? 0 : mean(std::span{s.foreseen}.first(n));
-  const double all = known > 0 ? mean(s.foreseen) : 0;
+  const double known = s.predictions.size() < n ? 0 : mean(std::span{s.predictions}.first(n));
+  const double all = known > 0 ? mean(s.predictions) : 0;
   if (!(known > 0) || !(all > 0)) {
     for (double& x : p.runs) x -= p.value;
     p.predicted.clear();
     return p;
   }
   const double ratio = p.value / known;
-  for (std::size_t i = 0; i < n; ++i) p.runs[i] -= ratio * s.foreseen[i];
+  for (std::size_t i = 0; i < n; ++i) p.runs[i] -= ratio * s.predictions[i];
   for (double& x : p.predicted) x = ratio * (x - all);
   p.value = ratio * all;
   return p;
@@ -184,7 +184,7 @@ bool all_values_positive(const Series& s) {
 
 /// Replaces each value x by log(`factor` * x).
 Series log_transformed(Series s, double factor) {
-  s.foreseen.clear();
+  s.predictions.clear();
   s.bias /= mean(s.values);
   for (std::vector<double>* all : {&s.values, &s.batches}) {
     for (double& x : *all) x = std::log(factor * x);

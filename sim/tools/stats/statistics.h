@@ -25,7 +25,7 @@ struct Series {
   /// A control variate: a prediction of the metric that needs no run, for the seeds of the runs and
   /// then for further seeds. It narrows the interval, because the runs need only estimate the error
   /// of the prediction. May be empty.
-  std::vector<double> foreseen{};
+  std::vector<double> predictions{};
   /// For a point with a single run: the metric in consecutive parts of the run (see Batches), which
   /// gives a confidence interval by batch means.
   std::vector<double> batches{};

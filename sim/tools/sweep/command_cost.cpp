@@ -18,6 +18,7 @@
 #include "sim/tools/breakeven/breakeven.h"
 #include "sim/tools/capacity/capacity.h"
 #include "sim/tools/config/schema_cost.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/scorecard/runs/challenge_runs.h"
 #include "sim/tools/sweep/search_cost.h"
@@ -169,7 +170,7 @@ void add_trials_of_why(const Scenario& scenario, const RunEstimate& point, doubl
   constexpr double kTrialBudgetS = 6;  // as in find_culprit_setting()
   constexpr double kTypicalRuns = 4;   // including the unchanged config
   const double part =
-      ShortRun::fraction(scenario, kTrialBudgetS / kTypicalRuns / point.reference_s);
+      shortest_part_of_run(scenario, kTrialBudgetS / kTypicalRuns / point.reference_s);
   work.add(part * point.takes_s, share * kTypicalRuns);
 }
 
@@ -252,9 +253,7 @@ ExpectedTime capacity_time(const ConfigFile& config, const CapacityOptions& opti
     const std::size_t threads =
         std::min(effective_thread_count(options.jobs), config.runs() / runs_per_design(config));
     return work.time(static_cast<std::uint32_t>(threads),
-                     (!options.rate || config.challenges.empty() ? "a larger --tolerance or "
-                      : config.notes.is_quick                    ? ""
-                                                                 : "--quick, or ") +
+                     (config.notes.is_quick ? "a larger --tolerance or " : "--quick, or ") +
                          what_shortens_challenges(config));
   }
   return work.time(options.jobs, options.explain
@@ -272,15 +271,15 @@ ExpectedTime breakeven_time(const std::function<ConfigFile(const std::string& se
   for (const double value : {values[values.size() / 4], values[values.size() * 3 / 4]}) {
     ConfigFile config = load(format_setting_assignment(options, value));
     if (!options.metric.empty()) config.rank_by = options.metric;
-    const bool searches =
-        throughput_need_of(config) != ThroughputNeed::column && config.challenges.empty();
+    const ThroughputNeed need = throughput_need_of(config);
+    const bool searches = need != ThroughputNeed::column && need != ThroughputNeed::unavailable;
     const double runs = (count + kRunsOfBisection / static_cast<double>(config.runs())) / 2 *
                         (is_map ? count : 1) * options.seeds;
     std::size_t run = 0;
     for (const RunEstimate& point : quick_estimates(config)) {
       double each_s = point.takes_s;
       if (searches && config.objective.empty())
-        each_s *= ShortRun::fraction(*config.first, kBreakevenRunS / point.reference_s);
+        each_s *= shortest_part_of_run(*config.first, kBreakevenRunS / point.reference_s);
       if (searches)
         each_s += on_this_host_s(estimate_throughput_search_cpu_s(config, run, point), point);
       work.add(each_s, runs);
@@ -301,7 +300,7 @@ ExpectedTime advise_time(const ConfigFile& config, const AdviseOptions& options)
                               : kAdviceBudgetS;
   const double run_s =
       first.reference_s *
-      ShortRun::fraction(*config.first, budget_s / kRunsInAdviceBudget / first.reference_s);
+      shortest_part_of_run(*config.first, budget_s / kRunsInAdviceBudget / first.reference_s);
   const std::vector<double> searches_s = first_searches_of_advice_s(config, points, options);
   const auto designs = static_cast<double>(points.size());
   const double search_s = std::accumulate(searches_s.begin(), searches_s.end(), 0.0) / designs;

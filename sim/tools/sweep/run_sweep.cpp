@@ -55,8 +55,8 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
     if (config.points[run].replication >= kMinReplications) {
       for (const std::string& metric : explaining) record.metrics.erase(metric);
     }
-    if (record.metrics.challenge() != nullptr) record.metrics.erase(kMaxThroughput);  // an estimate
-    if (need == ThroughputNeed::none) return;
+    if (need == ThroughputNeed::unavailable) record.metrics.erase(kMaxThroughput);  // an estimate
+    if (!needs_measurement(need)) return;
     const std::uint32_t seed = config.points[run].replication;
     if (need == ThroughputNeed::column && seed >= kMinReplications) {
       record.metrics.erase(kMaxThroughput);
@@ -316,11 +316,12 @@ class GrowingSweep {
 void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t run,
                                          RunRecord& record) {
   FirstSeeds meter;
-  if (throughput_need_of(config) == ThroughputNeed::named) {
+  const ThroughputNeed need = throughput_need_of(config);
+  if (need == ThroughputNeed::named) {
     add_max_throughput(meter, config, run, 1, ThroughputNeed::named, record);
     return;
   }
-  if (std::isnan(record.metrics[kMaxThroughput]) || config.first->challenge.on) return;
+  if (std::isnan(record.metrics[kMaxThroughput]) || need == ThroughputNeed::unavailable) return;
   const auto scenario = config.known_scenario(run);
   if (!has_rare_requests(*scenario)) return;
   // The run's own estimate may lack them. A better one takes about twice the demand's budget, and
@@ -371,7 +372,7 @@ std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const Sweep
 }
 
 SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& given) {
-  if (config.first->challenge.on) return execute_sweep(config, given);
+  if (config.replications_given) return execute_sweep(config, given);
   const std::size_t points = config.points.size();
   SweepOptions options = given;
   // A ranking should not rest on one seed. If each point can run only once, short runs measure its

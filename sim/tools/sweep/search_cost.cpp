@@ -129,7 +129,7 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
   const Point& point = config.points[run];
   const bool has_today = run == 0 && compares_with_todays_server(point) && config.answer.empty();
   const ThroughputNeed need = throughput_need_of(config);
-  const bool searches = need != ThroughputNeed::none && !skips_max_throughput(point, need);
+  const bool searches = needs_measurement(need) && !skips_max_throughput(point, need);
   if (!estimate.pilot.demand || point.closed_loop || !(searches || has_today)) return 0;
   try {
     const bool omits_events = point.has_events && need == ThroughputNeed::ranking;

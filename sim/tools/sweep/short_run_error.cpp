@@ -3,21 +3,14 @@
 #include <cmath>
 
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/runs/trials.h"
 
 namespace shardsim {
 
 namespace {
 
-RunRequest request_shorter_run(const ConfigFile& config, std::size_t run, RunLength length) {
-  return {.id = std::to_string(run), .run = [&config, run, length](const RunOptions& options) {
-            Scenario scenario = config.scenario(run);
-            scenario.duration = length.shorter().duration();
-            return simulate(scenario, options);
-          }};
-}
-
 ShortRunError compare_with_shorter_runs(std::span<const RunRecord> runs,
-                                        std::span<const RunRecord* const> shorter_runs) {
+                                        std::span<const RunRecord> shorter_runs) {
   ShortRunError error;
   for (const auto& entry : runs.front().metrics.numbers()) {
     const std::string& metric = entry.first;
@@ -27,7 +20,7 @@ ShortRunError compare_with_shorter_runs(std::span<const RunRecord> runs,
     double sum = 0;
     double squares = 0;
     for (std::size_t i = 0; i < runs.size(); ++i) {
-      const double change = shorter_runs[i]->metrics.find(metric).value_or(NAN) -
+      const double change = shorter_runs[i].metrics.find(metric).value_or(NAN) -
                             runs[i].metrics.find(metric).value_or(NAN);
       if (!std::isfinite(change)) continue;
       pairs += 1;
@@ -48,13 +41,12 @@ ShortRunError compare_with_shorter_runs(std::span<const RunRecord> runs,
 std::vector<ShortRunError> measure_short_run_errors(const ConfigFile& config, RunLength length,
                                                     std::span<const RunRecord> runs,
                                                     std::uint32_t seeds, std::uint32_t jobs) {
-  std::vector<RunRequest> requests;
-  for (std::size_t run = 0; run < runs.size(); ++run) {
-    if (config.points[run].replication < seeds)
-      requests.push_back(request_shorter_run(config, run, length));
-  }
-  Runner runner{{.jobs = jobs}};
-  const std::vector<const RunRecord*> shorter_runs = runner.run(requests);
+  const std::vector<RunRecord> shorter_runs = Runner{{.jobs = jobs}}.run(
+      runs.size() / config.replications * seeds, [&](std::size_t i, const RunOptions& options) {
+        Scenario scenario = config.scenario(i / seeds * config.replications + i % seeds);
+        scenario.duration = length.shorter().duration();
+        return simulate(scenario, options);
+      });
   std::vector<ShortRunError> errors;
   for (std::size_t point = 0; point * config.replications < runs.size(); ++point) {
     errors.push_back(

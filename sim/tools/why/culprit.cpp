@@ -7,9 +7,12 @@
 #include <iterator>
 #include <vector>
 
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/advise/candidate_changes.h"
+#include "sim/tools/config/short_runs.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/settings/schema_settings.h"
 
 namespace shardsim {
@@ -64,26 +67,23 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   }
   if (tried.empty()) return {};
 
-  const ShortRun length{*alone.first, kBudgetS / static_cast<double>(tried.size() + 1)};
+  const double whole_s = estimate_run_cost(*alone.first).reference_s;
+  const double part = shortest_part_of_run(
+      *alone.first, kBudgetS / static_cast<double>(tried.size() + 1) / whole_s);
   // Runs of a large cluster cannot be short, so there are fewer of them.
-  const double affordable = std::max(kBudgetS / length.takes_s(), 2.0);
+  const double affordable = std::max(kBudgetS / (part * whole_s), 2.0);
   if (static_cast<double>(tried.size()) > affordable)
     tried.resize(static_cast<std::size_t>(affordable));
-  std::vector<RunRequest> requests;
-  for (std::size_t i = 0; i <= tried.size(); ++i) {
-    const auto run = [&, i](const RunOptions& options) {
-      const auto changed = i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
-      return simulate(length.shorten(changed.scenario(0)), options);
-    };
-    requests.push_back({.id = fmt::format("{}", i), .run = run});
-  }
-  Runner runner{{}};
-  const std::vector<const RunRecord*> runs = runner.run(requests);
-  const Symptoms before = measure_symptoms(*runs[0]);
+  const std::vector<RunRecord> runs =
+      Runner{{}}.run(tried.size() + 1, [&](std::size_t i, const RunOptions& options) {
+        const auto changed = i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
+        return simulate(shortened_to(part, changed.scenario(0)), options);
+      });
+  const Symptoms before = measure_symptoms(runs[0]);
   std::vector<double> remaining;
   for (std::size_t i = 1; i < runs.size(); ++i) {
     remaining.push_back(
-        remaining_symptom_fraction(diagnosis.what, before, measure_symptoms(*runs[i])));
+        remaining_symptom_fraction(diagnosis.what, before, measure_symptoms(runs[i])));
   }
   const double tied = kTieFactor * std::ranges::min(remaining);
   const auto found =
@@ -99,7 +99,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
                   .with = Selection(change.settings.begin() + 1, change.settings.end()),
                   .price = change.price,
                   .before = before,
-                  .after = measure_symptoms(*runs[best + 1])};
+                  .after = measure_symptoms(runs[best + 1])};
   const bool appends = pointer.ends_with("/-");  // an append changes the whole list setting
   if (appends) culprit.pointer.resize(pointer.size() - 2);
   if (const JsonValue* now = value_at(resolved, culprit.pointer))

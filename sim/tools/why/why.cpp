@@ -17,8 +17,10 @@
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/demand_document.h"
+#include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/why/trace_file.h"
 
@@ -129,11 +131,10 @@ std::size_t point_of_limiting_challenge(const ConfigFile& config, std::size_t fi
   std::size_t limiting = first;
   double peak = 0;
   for (std::size_t i = first; i < first + runs_per_design(config); ++i) {
-    const auto run = [&](const RunOptions& options) {
-      return simulate(config.scenario(i), options);
-    };
-    const RunRecord& record = *runner.run({{.id = std::to_string(i), .run = run}}).front();
-    if (!record.error.empty()) throw_error(record);
+    RunRecord record;
+    runner.for_each(1, [&](std::size_t, const RunOptions& options) {
+      record = simulate(config.scenario(i), options);
+    });
     const ScorecardCell cell = judge_challenge_run(record);
     if (!cell.holds()) return i;
     if (cell.demand() > peak) limiting = i;
@@ -170,33 +171,24 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
       config.first->challenge.on && runs_per_design(config) > 1 ? runs_per_design(config) : 0;
   runner.plan_runs(static_cast<double>(count * (surveyed + (options.trace_slowest ? 2 : 1))));
   // One run at a time, because the trial runs of each point already use all cores.
-  const auto execute = [&](const std::string& id,
-                           const std::function<void(const RunOptions&)>& work) {
-    const auto run = [&](const RunOptions& run_options) {
-      work(run_options);
-      return RunRecord{.status = RunStatus::ok};
-    };
-    const RunRecord& record = *runner.run({{.id = id, .run = run}}).front();
-    if (!record.error.empty()) throw_error(record);
-  };
   std::vector<PointDiagnosis> points;
   for (std::size_t first = 0; first < config.points.size(); first += runs_per_design(config)) {
     const std::size_t i = surveyed > 0 ? point_of_limiting_challenge(config, first, runner) : first;
-    const std::shared_ptr<const Scenario> scenario = config.known_scenario(i);
+    const auto scenario = std::make_shared<Scenario>(config.scenario(i));
     NotableRequests requests = requests_to_trace(*scenario, options.requests);
     RunMetrics metrics;
-    execute(fmt::format("run {}", i), [&](const RunOptions& run) {
-      RunResult result = run_scenario(
-          *scenario,
-          {.progress = run.progress, .observer = &requests, .measures_excess_demand = true});
-      metrics = RunMetrics::with_demand(std::move(result.metrics), result.demand);
+    runner.for_each(1, [&](std::size_t, const RunOptions& run) {
+      metrics = run_point(*scenario, {.progress = run.progress,
+                                      .observer = &requests,
+                                      .measures_excess_demand = true})
+                    .metrics;
     });
     const Diagnosis why = bottleneck_of(metrics, *scenario);
     points.push_back({config.points[i].values, scenario->operations(), MetricValues{metrics}, why,
                       find_culprit_setting(config, i, why, metrics, short_runs), requests});
     points.back().scenario = scenario;
     if (!options.trace_slowest || requests.slowest_requests().empty()) continue;
-    execute(fmt::format("trace {}", i), [&](const RunOptions& run) {
+    runner.for_each(1, [&](std::size_t, const RunOptions& run) {
       std::optional<TracedRequest>& slowest = points.back().slowest;
       for (const TracedRequest& r : trace_requests(*scenario, requests, run.progress).requests) {
         if (r.slowest && r.of.latency() > (slowest ? slowest->of.latency() : Duration{0}))
@@ -239,7 +231,8 @@ Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagn
       });
     }
     doc.blank_line().verbatim(trace_line).blank_line();
-    doc.value("Challenge", describe_diagnosed_challenge(config, p), Verbosity::quiet);
+    const std::string challenge = describe_diagnosed_challenge(config, p);
+    doc.value("Challenge", challenge, Verbosity::quiet);
     doc.value("Bottleneck", p.diagnosis.cause, Verbosity::quiet);
     for (const Diagnosis& other : p.diagnosis.others)
       doc.value("Also", other.cause, Verbosity::quiet);
@@ -255,7 +248,7 @@ Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagn
     doc.value("Limit exceeded", join_with_commas(assessment.ranking.broken_limits[design]),
               Verbosity::quiet);
     if (p.culprit) doc.append(root_cause_document(*p.culprit, p.diagnosis.what));
-    if (p.culprit && p.metrics.challenge() != nullptr)
+    if (p.culprit && !challenge.empty())
       doc.value("Not tested", "whether the design then holds in every challenge", Verbosity::quiet);
   }
   return doc;
@@ -287,8 +280,8 @@ Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points,
                    {"change", p.culprit ? root_cause_json(*p.culprit) : Json{}},
                    {"slowest", std::move(slowest)},
                    {"also", std::move(also)}});
-    if (p.metrics.challenge() != nullptr)
-      all.back()["challenge"] = describe_diagnosed_challenge(config, p);
+    if (const std::string challenge = describe_diagnosed_challenge(config, p); !challenge.empty())
+      all.back()["challenge"] = challenge;
   }
   return {
       {"name", config.name}, {"points", std::move(all)}, {"assessment", caveats_json(assessment)}};
@@ -301,8 +294,8 @@ Json diagnosis_report(const ConfigFile& config, std::span<const PointDiagnosis> 
   for (const PointDiagnosis& p : points) {
     const std::string point = selection_text(p.values);
     answers.push_back((p.values.empty() ? "" : "With " + point + ": ") + p.diagnosis.text);
-    if (p.metrics.challenge() != nullptr)
-      answers.push_back("It " + describe_diagnosed_challenge(config, p));
+    if (const std::string challenge = describe_diagnosed_challenge(config, p); !challenge.empty())
+      answers.push_back("It " + challenge);
     if (!p.slowest) continue;
     const EndedRequest& r = p.slowest->of;
     slowest.push_back({{"point", point},

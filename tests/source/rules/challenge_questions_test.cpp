@@ -18,38 +18,35 @@ using Counts = std::map<std::string, std::size_t>;
 
 /// The lines that ask, by file.
 const Counts kExceptions{
-    // A cell has its own window and watch, and a plain run has the length that it states.
-    {"sim/scenario/load_checks.cpp", 1},
-    {"sim/scenario/plausibility.cpp", 4},
+    // A challenge states its window and may extend it. Any other run keeps its length, or gets a
+    // window that is planned from its demand.
     {"sim/scenario/run.cpp", 2},
-    {"sim/tools/advise/advise.cpp", 1},
-    {"sim/tools/advise/change_trials.cpp", 1},
-    {"sim/tools/breakeven/breakeven.cpp", 2},
+    {"sim/tools/capacity/capacity.cpp", 1},
     {"sim/tools/capacity/design_capacity.cpp", 4},
-    {"sim/tools/runs/runner.cpp", 1},
     {"sim/tools/search/design_throughput.cpp", 1},
-    {"sim/tools/search/design_trials.cpp", 4},
+    {"sim/tools/search/design_trials.cpp", 1},
     {"sim/tools/search/load_outcome.cpp", 1},
-    {"sim/tools/search/max_rate.cpp", 3},
+    {"sim/tools/search/max_rate.cpp", 1},
     {"sim/tools/search/searched_design.cpp", 2},
     {"sim/tools/search/searched_design.h", 1},
-    {"sim/tools/sweep/run_sweep.cpp", 5},
-    {"sim/tools/why/why.cpp", 5},
-    // The estimates of a command's time follow those two lengths.
-    {"sim/tools/sweep/command_cost.cpp", 6},
+    // The estimates of a command's time follow those lengths.
+    {"sim/tools/sweep/command_cost.cpp", 4},
     {"sim/tools/sweep/search_cost.cpp", 1},
-    // The defaults that a command names.
+    // The defaults of products and of `advise`, and those that a command names.
+    {"sim/tools/advise/advise.cpp", 1},
+    {"sim/tools/advise/change_trials.cpp", 1},
     {"sim/tools/runs/assumed_defaults.cpp", 4},
     {"sim/tools/runs/setup_document.cpp", 5},
     {"sim/tools/runs/stated_values.cpp", 2},
-    // Scorecards and rankings are worded and stored separately.
+    // Scorecards and rankings are derived, worded and stored separately.
+    {"sim/scenario/plausibility.cpp", 4},
     {"sim/tools/assessment/assessment.cpp", 1},
     {"sim/tools/assessment/decision.cpp", 1},
-    {"sim/tools/capacity/capacity.cpp", 1},
+    {"sim/tools/breakeven/breakeven.cpp", 1},
     {"sim/tools/capacity/capacity_document.cpp", 1},
     {"sim/tools/capacity/capacity_json.cpp", 1},
     {"sim/tools/capacity/size_caveats.cpp", 1},
-    {"sim/tools/cli/run_config.cpp", 5},
+    {"sim/tools/cli/run_config.cpp", 4},
     {"sim/tools/cli/search_commands.cpp", 2},
     {"sim/tools/compare/comparison.cpp", 1},
     {"sim/tools/ranking/harms.cpp", 1},
@@ -58,8 +55,10 @@ const Counts kExceptions{
     {"sim/tools/runs/run_document.cpp", 1},
     {"sim/tools/scorecard/wording/scorecard_text.cpp", 1},
     {"sim/tools/summary/ranking_summary.cpp", 2},
+    {"sim/tools/sweep/run_sweep.cpp", 2},
     {"sim/tools/sweep/sweep_document.cpp", 4},
     {"sim/tools/sweep/sweep_files.cpp", 3},
+    {"sim/tools/why/why.cpp", 2},
 };
 
 bool resolves_configs(const std::string& path) {
@@ -69,7 +68,7 @@ bool resolves_configs(const std::string& path) {
 Counts questions_in(const std::vector<SourceFile>& files) {
   const std::regex question{
       R"(challenge\.on\b(?! = )|has_cells\(\)|(config_?|config\(\))\.challenges\.(empty\(\)|size\(\) *[=!>]=? *0)|)"
-      R"((point|trial|run|cell)\.challenge\.empty\(\)|challenge\(\) *[=!]= *nullptr|scorecards\.empty\(\))"};
+      R"((point|trial|run|cell)\.challenge\.empty\(\)|challenge\(\) *[=!]= *nullptr|scorecards\.empty\(\)|keys\.has_challenge)"};
   Counts counts;
   for (const SourceFile& file : files) {
     if (resolves_configs(file.path)) continue;

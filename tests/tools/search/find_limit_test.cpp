@@ -26,9 +26,9 @@ class FindLimit : public testing::Test {
     return [=](double nodes, std::uint32_t) { return hot_key + work / nodes; };
   }
 
-  TrialStore store_of(const std::vector<Formula>& demands) {
+  AxisOutcomes store_of(const std::vector<Formula>& demands) {
     runs_.clear();
-    return TrialStore{[this, demands](const TrialRequest& request) {
+    return AxisOutcomes{[this, demands](const TrialRequest& request) {
       runs_.push_back(request);
       const double demand = demands[request.test](request.value, request.seed);
       LoadOutcome trial{.load = request.value,
@@ -42,7 +42,7 @@ class FindLimit : public testing::Test {
   }
   Bracket found(const SearchAxis& axis, const SearchGoal& goal,
                 const std::vector<Formula>& demands) {
-    TrialStore trials = store_of(demands);
+    AxisOutcomes trials = store_of(demands);
     return find_limit(axis, goal, first_tests(demands.size()), trials);
   }
   static double answer_of(const Bracket& bracket) {
@@ -126,7 +126,7 @@ TEST_F(FindLimit, RunsEveryTestAtTheAnswer) {
 }
 
 TEST_F(FindLimit, RepeatsNoTrialForASecondGoal) {
-  TrialStore trials = store_of({spread(11.5), spread(3)});
+  AxisOutcomes trials = store_of({spread(11.5), spread(3)});
   EXPECT_EQ(answer_of(find_limit(nodes_, {}, {0, 1}, trials)), 12);
   const std::size_t for_minimum = runs_.size();
   EXPECT_EQ(answer_of(find_limit(nodes_, {.headroom = 0.2}, {0, 1}, trials)), 15);

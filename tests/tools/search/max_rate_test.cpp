@@ -17,6 +17,7 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/advise/advise.h"
 #include "sim/tools/capacity/capacity.h"
+#include "sim/tools/runs/trials.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 
@@ -354,6 +355,30 @@ TEST(Trial, FailsAClearOverloadLongBeforeItsBudgetIsSpent) {
   EXPECT_FALSE(
       trials.run({.rate = 200'000}, {.measures_overload = false, .demand = &demand}).passes());
   EXPECT_LT(trials.events() / demand.events_per_request, 890'000 / 20);
+}
+
+// With a variance of 200, the load has a standard error of 1/6 after 36 * 201 requests at the
+// bound.
+TEST(TrialPlan, TrustsAGrowingQueueSoonerTheClearerTheOverloadIs) {
+  const SearchedDesign design{fast_server_with(), 0};
+  RequestDemand demand = design.rough_demand();
+  demand.variance = 200;
+  const auto plan_at = [&](double load) {
+    return plan_trial(design, {.rate = load * demand.bound()}, demand, {});
+  };
+  EXPECT_NEAR(seconds(time_to_show_overload(plan_at(2), demand, 2)), 36 * 201 / demand.bound(),
+              1e-6);
+  EXPECT_NEAR(seconds(time_to_show_overload(plan_at(1.02), demand, 1.02)),
+              seconds(plan_at(1.02).window()) / 4, 1e-6);
+  EXPECT_EQ(time_to_show_overload(plan_at(0.97), demand, 0.97), Duration::max());
+}
+
+TEST(Trial, AfterARampInItsWarmupHasTheDemandThatItServes) {
+  const ConfigFile config =
+      fast_server_with({R"(workload.arrivals.rate=[["0s", "10k/s"], ["20ms", "50k/s"]])"});
+  const MetricValues run = simulate(*config.first, {}, {kPeakDemand, kMaxUtilization}).metrics;
+  EXPECT_NEAR(run[kPeakDemand], run[kMaxUtilization], 1e-9) << "a second run would differ";
+  EXPECT_NEAR(run[kPeakDemand], 0.5, 0.02);
 }
 
 // Every node pays 5 s for one request in 100,000, so no cluster exceeds 20,000 requests/s.

@@ -36,7 +36,7 @@ class BreakingPointSearch {
 
   HighestStrength highest_strength(std::size_t challenge) const {
     const ChallengeStrength& given = design_.cells[challenge].strength;
-    TrialStore trials = trials_with([&given](double value) {
+    AxisOutcomes trials = trials_with([&given](double value) {
       ChallengeStrength strength = given;
       strength.value = value;
       return std::vector{strength.assignment()};
@@ -57,7 +57,8 @@ class BreakingPointSearch {
                              [&](std::size_t c) { return is_of_cpu(design_.cells[c].needs); }))
       return 0;
     const double now = config_.first->cluster.node.servers;
-    TrialStore trials = trials_with([this](double cores) { return assignments_for_cores(cores); });
+    AxisOutcomes trials =
+        trials_with([this](double cores) { return assignments_for_cores(cores); });
     for (const std::size_t c : challenges) trials.add(c, 0, stored_trial(c, now));
     SearchGoal goal = goal_;
     goal.ends_search = [](const LoadOutcome& failed) { return !is_of_cpu(failed.needs); };
@@ -73,7 +74,7 @@ class BreakingPointSearch {
     for (std::size_t c = 0; c < design_.cells.size(); ++c) {
       if (design_.cells[c].is_applicable && std::ranges::count(first, c) == 0) first.push_back(c);
     }
-    TrialStore trials = trials_with([&batch](double records) {
+    AxisOutcomes trials = trials_with([&batch](double records) {
       return std::vector{fmt::format("{}={}", batch.pointer, records)};
     });
     const double records = batch.records;
@@ -117,8 +118,8 @@ class BreakingPointSearch {
   }
 
   /// In the returned store, a test's index is that of a challenge in the scorecard.
-  TrialStore trials_with(const Assignments& assignments) const {
-    return TrialStore{[this, assignments](const TrialRequest& request) -> LoadOutcome {
+  AxisOutcomes trials_with(const Assignments& assignments) const {
+    return AxisOutcomes{[this, assignments](const TrialRequest& request) -> LoadOutcome {
       try {
         const CellOfConfig cell{design_.values, card_.challenges[request.test], request.seed};
         ConfigFile changed = config_of_cell(config_, cell, assignments(request.value));
@@ -177,22 +178,18 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
   const BreakingPointSearch search{config, card, design, trials};
   BreakingPoint point{design.values};
   std::vector<BreakingPointSearch::HighestStrength> highest(challenges.size());
-  std::vector<RunRequest> requests;
-  const auto request = [&](const std::function<void()>& task) {
-    requests.push_back({.id = std::to_string(requests.size()), .run = [task](const RunOptions&) {
-                          task();
-                          return RunRecord{.status = RunStatus::ok};
-                        }});
-  };
-  if (rival) request([&] { point.cores = search.fewest_cores(challenges); });
+  std::vector<std::function<void()>> searches;
+  if (rival) searches.emplace_back([&] { point.cores = search.fewest_cores(challenges); });
   const UsualBatch batch = config.first->system_part<StatedAssumptions>().usual_batch();
-  if (rival && batch.pointer != nullptr &&
-      selected_value(design.values, batch.pointer) == nullptr) {
-    request([&] { search.try_batches(batch, challenges, point); });
-  }
+  if (rival && batch.pointer != nullptr && selected_value(design.values, batch.pointer) == nullptr)
+    searches.emplace_back([&] { search.try_batches(batch, challenges, point); });
   for (std::size_t i = 0; i < challenges.size(); ++i)
-    request([&, i] { highest[i] = search.highest_strength(challenges[i]); });
-  Runner{{.jobs = jobs}}.run(requests);
+    searches.emplace_back([&, i] { highest[i] = search.highest_strength(challenges[i]); });
+  // A search that fails leaves its part of the answer empty.
+  Runner{{.jobs = jobs}}.run(searches.size(), [&](std::size_t i, const RunOptions& /*options*/) {
+    searches[i]();
+    return RunRecord{.status = RunStatus::ok};
+  });
 
   for (std::size_t i = 0; i < challenges.size(); ++i) {
     const ChallengeStrength& given = design.cells[challenges[i]].strength;

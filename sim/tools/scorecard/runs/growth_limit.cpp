@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -97,32 +96,32 @@ class GrowthSearch {
     GrowthLimit limit;
   };
 
-  /// Throws UsageError if the config does not allow that many nodes.
-  RunRequest request(std::size_t challenge, std::uint32_t factor, double load_factor) {
+  /// The design in each challenge, on `factor` times the nodes. Throws UsageError if the config
+  /// does not allow that many.
+  std::vector<RunRecord> run_larger(const std::vector<std::size_t>& challenges,
+                                    std::uint32_t factor, double load_factor) {
     const ClusterConfig& cluster = scenario_.cluster;
     nodes_ = factor * cluster.nodes;
     SweepValues values{{"/cluster/nodes", JsonValue::of_number(std::to_string(nodes_))}};
     if (load_factor != 1 && rate_)
       values.emplace_back(kRateTarget, rate_->value_at(load_factor * rate_->per_s));
-    const auto config = std::make_shared<const ConfigFile>(
-        config_of_cell(config_, {design_.values, card_.challenges[challenge]},
-                       grow_weakest_class(cluster, nodes_ - cluster.nodes), values));
-    return {.id = fmt::format("{} on {} nodes at {}x", challenge, nodes_, load_factor),
-            .run = [this, config](const RunOptions& /*options*/) {
-              return trials_.run(config->scenario(0), false);
-            }};
+    std::vector<ConfigFile> cells;
+    cells.reserve(challenges.size());
+    for (const std::size_t c : challenges) {
+      cells.push_back(config_of_cell(config_, {design_.values, card_.challenges[c]},
+                                     grow_weakest_class(cluster, nodes_ - cluster.nodes), values));
+    }
+    return runner_.run(cells.size(), [&](std::size_t i, const RunOptions& /*options*/) {
+      return trials_.run(cells[i].scenario(0), false);
+    });
   }
 
   /// The lowest limit first.
   std::vector<Candidate> candidates_in(const std::vector<std::size_t>& challenges) {
-    std::vector<RunRequest> requests;
-    requests.reserve(challenges.size());
-    for (const std::size_t c : challenges) requests.push_back(request(c, kLargerClusterFactor, 1));
-    const std::vector<const RunRecord*> larger = runner_.run(requests);
+    const std::vector<RunRecord> larger = run_larger(challenges, kLargerClusterFactor, 1);
     std::vector<Candidate> candidates;
     for (std::size_t i = 0; i < challenges.size(); ++i) {
-      if (larger[i] != nullptr && larger[i]->has_metrics())
-        add_candidates(challenges[i], *larger[i], candidates);
+      if (larger[i].has_metrics()) add_candidates(challenges[i], larger[i], candidates);
     }
     std::ranges::stable_sort(candidates, {},
                              [](const Candidate& c) { return c.limit.load_factor; });
@@ -164,10 +163,10 @@ class GrowthSearch {
     if (limit.is_on_every_node) return limit;
     const double affordable = std::max(kMaxConfirmingEvents / candidate.events, 1.0);
     const double load_factor = rate_ ? std::min(limit.load_factor, affordable) : 1;
-    const RunRecord* run =
-        runner_.run({request(candidate.challenge, 2 * kLargerClusterFactor, load_factor)}).front();
-    if (run == nullptr || !run->has_metrics()) return {};
-    const double demand = run->metrics.needs().demand[limit.resource] / load_factor;
+    const RunRecord run =
+        run_larger({candidate.challenge}, 2 * kLargerClusterFactor, load_factor).front();
+    if (!run.has_metrics()) return {};
+    const double demand = run.metrics.needs().demand[limit.resource] / load_factor;
     if (!is_limit_confirmed(candidate.demand, demand)) return {};
     limit.load_factor *= candidate.demand / demand;
     limit.nodes = nodes_;
@@ -181,7 +180,7 @@ class GrowthSearch {
   const std::optional<ScalableRate> rate_;
   Trials& trials_;
   Runner runner_;
-  std::uint32_t nodes_{};  ///< of the last request
+  std::uint32_t nodes_{};  ///< of the last run
 };
 
 }  // namespace

@@ -1,8 +1,6 @@
 #include "sim/tools/scorecard/runs/seed_checks.h"
 
 #include <algorithm>
-#include <string>
-#include <vector>
 
 #include "sim/tools/config/cell_config.h"
 #include "sim/tools/runs/runner.h"
@@ -22,15 +20,10 @@ SeedCheck check_cell(const ConfigFile& config, const ScorecardCell& cell, Trials
                : trials.run(scenario_of_point(config, replicated(point_of(config, cell), seed)));
   };
   // Unless a seed fails, the check needs exactly these, so they run in parallel.
-  std::vector<RunRequest> requests;
-  for (std::uint32_t seed = 1; seed < kConfirmingSeeds - 1; ++seed)
-    requests.push_back(
-        {.id = std::to_string(seed), .run = [&, seed](const RunOptions&) { return run(seed); }});
-  Runner runner{{.jobs = jobs}};
-  for (const RunRecord* record : runner.run(requests)) {
-    if (!record->error.empty()) throw_error(*record);
-  }
-  TrialStore seeds{[&](const TrialRequest& request) {
+  Runner{{.jobs = jobs}}.for_each(kConfirmingSeeds - 2, [&](std::size_t i, const RunOptions&) {
+    run(static_cast<std::uint32_t>(i) + 1);
+  });
+  AxisOutcomes seeds{[&](const TrialRequest& request) {
     return outcome_of_run(run(request.seed).metrics, kAsConfigured);
   }};
   return check_under_further_seeds({.headroom = cell.wanted_headroom}, seeds, 0, kAsConfigured)

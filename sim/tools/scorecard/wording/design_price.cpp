@@ -10,6 +10,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/tools/output/metric_text.h"
 

@@ -12,11 +12,7 @@
 
 namespace shardsim {
 
-inline constexpr const char* kCacheMachineCount = "/metrics/caches/count";
-inline constexpr const char* kCacheMachineCores = "/metrics/caches/cores";
-inline constexpr const char* kMaxStoredBytes = "/metrics/hotspot/storage/max";
 inline constexpr const char* kUnfinishedMigrations = "/metrics/rebalance/unfinished";
-inline constexpr const char* kChallengeMoved = "/metrics/challenge/moved_over_all";
 
 struct PriceItem {
   std::string metric{};

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/text_grid.h"
 #include "sim/tools/scorecard/wording/cell_details.h"

@@ -9,6 +9,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/scorecard/wording/design_price.h"

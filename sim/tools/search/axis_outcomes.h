@@ -19,11 +19,12 @@ struct TrialRequest {
   bool may_be_short{};   ///< a short run suffices, if the test has one
 };
 
-/// The trials along one axis. Searches with different goals share it, so that no trial runs twice.
-class TrialStore {
+/// Maps the values of an axis to their judged trials. Searches with different goals share it, so
+/// that no trial runs twice.
+class AxisOutcomes {
  public:
   using Run = std::function<LoadOutcome(const TrialRequest&)>;
-  explicit TrialStore(Run run) : run_(std::move(run)) {}
+  explicit AxisOutcomes(Run run) : run_(std::move(run)) {}
 
   /// Runs the trial unless it is known. A full run replaces a short one.
   const LoadOutcome& at(const TrialRequest& request);
