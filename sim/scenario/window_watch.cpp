@@ -45,7 +45,8 @@ void WindowWatch::observe(const RunProgress& progress) {
   next_look_ += so_far / (3 * kLooksPerWindow) + Duration{1};
   certain_overload_ = excess_of_request_memory(*progress.cluster);
   if (!certain_overload_ && progress.simulated - scenario_.warmup >= early_->min_growth_time)
-    certain_overload_ = growth_.what_saturates(kClearGrowth, kStandardErrorsOfEarlyGrowth);
+    certain_overload_ = growth_.what_saturates(std::max(kClearGrowth, early_->min_growth),
+                                               kStandardErrorsOfEarlyGrowth);
   has_failed_early_ =
       certain_overload_ || static_cast<double>(progress.failed) > early_->max_errors;
 }

@@ -13,6 +13,7 @@ struct SystemReport;
 struct EarlyFailure {
   double max_errors{};         ///< of the whole window
   Duration min_growth_time{};  ///< in the window, before a growing queue counts
+  double min_growth{};         ///< of that queue, as a share of its node's work
 };
 
 /// Measures what judge() needs of a run of a stated length, beyond its ordinary metrics.

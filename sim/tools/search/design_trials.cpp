@@ -120,6 +120,34 @@ TrialPlan DesignTrials::plan(const TrialPoint& point, const RequestDemand& deman
   return plan_trial(design_, raised, demand, shape);
 }
 
+DesignTrials::BurstRun DesignTrials::run_burst(const TrialPoint& point, const RequestDemand& demand,
+                                               const RareClass& burst) {
+  TrialPlan planned = plan(point, demand, {.burst = &burst});
+  add_spare_failure(point, planned);
+  const RareRequests rare{demand.rare_classes, &burst};
+  const EarlyFailure only_by_memory{HUGE_VAL, Duration::max()};
+  const MetricValues run = measure(
+      planned.scenario,
+      {.aged_workload = true, .rare_requests = &rare, .early_failure = &only_by_memory}, false);
+  const std::optional<Saturation>& overload = run.window()->overload;
+  BurstRun result{
+      .error_rate = run[kErrorRate],
+      .window_s = seconds(planned.window()),
+      .recovery_s = recovery_time_s(burst, design_.request_rate(point) / demand.bound()),
+      .ends_overloaded = overload.has_value()};
+  result.collapses = overload && (overload->sign == Saturation::Sign::request_memory ||
+                                  result.window_s >= 2 * result.recovery_s);
+  return result;
+}
+
+/// Near the bound, no affordable run is long enough to show a recovery. A cluster that collapses at
+/// a lower rate does so there too.
+bool DesignTrials::collapses_at_lower_rate(TrialPoint point, const RequestDemand& demand,
+                                           const RareClass& burst, double window_s) {
+  point.rate = (1 - 2 * burst.burst_s / window_s) * design_.bound(demand);
+  return point.rate > 0 && run_burst(point, demand, burst).collapses;
+}
+
 /// Extends a passed trial by the classes that were too rare to occur in it. A further run has one
 /// request of such a class, and its extra errors count by the class's share. The classes are tried
 /// from the most expensive one down, until the rest cannot fail the trial even if they are as
@@ -135,21 +163,13 @@ void DesignTrials::add_errors_of_bursts(const TrialPoint& point, const RequestDe
   double untried_share = 0;
   for (const RareClass& c : absent) untried_share += c.share;
   for (const RareClass& burst : absent) {
-    TrialPlan planned = plan(point, demand, {.burst = &burst});
-    add_spare_failure(point, planned);
-    const RareRequests rare{demand.rare_classes, &burst};
-    const EarlyFailure only_by_memory{HUGE_VAL, Duration::max()};
-    const MetricValues run = measure(
-        planned.scenario,
-        {.aged_workload = true, .rare_requests = &rare, .early_failure = &only_by_memory}, false);
-    const std::optional<Saturation>& overload = run.window()->overload;
-    const bool is_stopped = overload && overload->sign == Saturation::Sign::request_memory;
-    if (!is_stopped && !(run[kErrorRate] > usual)) return;
+    const BurstRun run = run_burst(point, demand, burst);
+    if (!run.collapses && !(run.error_rate > usual)) return;
+    const bool collapses =
+        run.collapses ||
+        (run.ends_overloaded && collapses_at_lower_rate(point, demand, burst, run.window_s));
     // If the burst outlasts the longest run, so do its errors.
-    const double window_s = seconds(planned.window());
-    const double recovery_s = recovery_time_s(burst, rate / demand.bound());
-    const bool collapses = is_stopped || (window_s >= 2 * recovery_s && overload);
-    const double errors = (run[kErrorRate] - usual) * rate * std::max(window_s, recovery_s);
+    const double errors = (run.error_rate - usual) * rate * std::max(run.window_s, run.recovery_s);
     total.set(kErrorRate, collapses ? 1 : total[kErrorRate] + burst.share * errors);
     outcome = judged(total, point.rate);
     if (errors >= 2) outcome.burst_of = burst.operation;  // one may be the request's own
@@ -200,8 +220,11 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
   }
   add_spare_failure(point, planned);
 
+  // A queue that grows far slower than the bound predicts may level off, as with coalescing.
+  constexpr double kMinShareOfExcess = 1.0 / 3;
   const EarlyFailure early{max_errors_in(planned, point, load),
-                           time_to_show_overload(planned, demand, load)};
+                           time_to_show_overload(planned, demand, load),
+                           kMinShareOfExcess * (load - 1)};
   const RareRequests rare{demand.rare_classes};
   const bool is_steady = design_.course().is_steady;
   LoadOutcome outcome =

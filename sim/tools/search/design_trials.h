@@ -56,12 +56,24 @@ class DesignTrials {
   double events() const { return events_; }
 
  private:
+  /// A run with one request of a rare class.
+  struct BurstRun {
+    double error_rate{};
+    double window_s{};
+    double recovery_s{};  ///< as predicted
+    bool ends_overloaded{};
+    bool collapses{};  ///< it does so although it had the time to recover
+  };
+
   /// An invalid config is a failure, unless the first trial or the configured size has it.
   LoadOutcome run_or_invalid(const TrialPoint& point, const TrialEffort& effort, double value);
   TrialPlan plan(const TrialPoint& point, const RequestDemand& demand,
                  const TrialShape& shape) const;
   double max_errors_in(const TrialPlan& plan, const TrialPoint& point, double load) const;
   LoadOutcome run_planned(const TrialPoint& point, const TrialEffort& effort);
+  BurstRun run_burst(const TrialPoint& point, const RequestDemand& demand, const RareClass& burst);
+  bool collapses_at_lower_rate(TrialPoint point, const RequestDemand& demand,
+                               const RareClass& burst, double window_s);
   void add_errors_of_bursts(const TrialPoint& point, const RequestDemand& demand, double measured_s,
                             LoadOutcome& outcome);
   MetricValues measure(const Scenario& scenario, RunOptions options, bool measures_overload);
