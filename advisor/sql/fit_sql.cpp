@@ -299,14 +299,13 @@ Document describe_todays_server(const Application& application, const TableSecti
                          : fmt::format("{}, {}; not calibrated (--cores, --cpu, --rate, --growth)",
                                        cores, load));
   if (section.costs.measured > 0 && (factor > kPlausibleFactor || factor < 1 / kPlausibleFactor)) {
-    doc.warning(fmt::format("--cpu: the measured times give {}x this utilization; check that "
-                            "--cores, --cpu and the rate are of the same server and period",
-                            shardsim::plain_number(1 / factor, 3)),
-                Verbosity::quiet);
+    doc.warning(
+        fmt::format("--cpu: the measured times give {}x this utilization; check that "
+                    "--cores, --cpu and the rate are of the same server and period",
+                    shardsim::plain_number(1 / factor, 3)));
   }
   if (server.growth_per_year && !rate)
-    doc.warning("--growth has no effect, because today's load is unknown; add --rate",
-                Verbosity::quiet);
+    doc.warning("--growth has no effect, because today's load is unknown; add --rate");
   return doc;
 }
 
@@ -327,7 +326,7 @@ std::string text_to_validate(JsonValue config) {
 Document describe_sql_inputs(const Application& application) {
   const Coverage coverage{application.workload()};
   Document doc;
-  for (const std::string& warning : application.warnings()) doc.warning(warning, Verbosity::quiet);
+  for (const std::string& warning : application.warnings()) doc.warning(warning);
   for (const auto& [path, content] : application.files()) doc.value("Read", path + ": " + content);
   if (coverage.calls > 0) {
     const Coverage::Group& approximated = coverage.approximated;
@@ -399,6 +398,7 @@ Document write_sql_config(Application& application, const FitChoices& choices,
        {"product", cluster.product_setting()},
        {"duration", json_string(duration_at(per_second))},
        {"cluster", cluster.cluster_section()},
+       {"store", cluster.store_section()},
        {"workload", json_object({{"arrivals", json_object({{"rate", json_string(rate)}})}})}});
   if (server.cores) set_value(config, "/cluster/node/cores", json_number(*server.cores));
   config.members.emplace_back("table", std::move(section.json));

@@ -308,7 +308,7 @@ class Fields : public Objections {
   }
 
   /// Declares the smallest plausible value of the size that was just declared. A smaller number
-  /// without a unit gets a warning, unless it is 0.
+  /// without a unit is refused, unless it is 0.
   virtual void plausible_from(Bytes /*min*/) {}
 
   /// Reports that the field, such as a preset or a file, gives a value to the setting at a JSON

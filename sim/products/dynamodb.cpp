@@ -128,12 +128,14 @@ constinit const DatabaseProduct dynamodb_product{
     .version = "2012-08-10",
     // Item collections stay whole with a local secondary index.
     .other_placements = "slots",
-    .data_model = {
-        .no_local_index = "A local index has the table's partition key (Developer Guide, Local "
-                          "Secondary Indexes).",
-        .no_key_order =
-            "A Query takes one value of the partition key (Developer Guide, Query operations).",
-        .no_synchronous_index = "Global indexes are updated asynchronously (Developer Guide, "
-                                "Global Secondary Indexes)."}};
+    .data_model =
+        {.no_local_index = "A local index has the table's partition key (Developer Guide, Local "
+                           "Secondary Indexes).",
+         .no_key_order =
+             "A Query takes one value of the partition key (Developer Guide, Query operations).",
+         .no_synchronous_index = "Global indexes are updated asynchronously (Developer Guide, "
+                                 "Global Secondary Indexes)."},
+    // Developer Guide, Constraints, Item size.
+    .max_record_size = Bytes{400 << 10}};
 
 }  // namespace shardsim::product_facts

@@ -119,6 +119,8 @@ constinit const DatabaseProduct mongodb_product{
     .omissions = kMongoOmissions,
     .version = "8.3",
     // Hashed and ranged sharding.
-    .other_placements = "slots range"};
+    .other_placements = "slots range",
+    // Manual, Limits and Thresholds, BSON Document Size.
+    .max_record_size = Bytes{16 << 20}};
 
 }  // namespace shardsim::product_facts

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "sim/config/fields.h"
+#include "sim/engine/units.h"
 #include "sim/products/product_omissions.h"
 
 namespace shardsim {
@@ -105,6 +106,7 @@ struct DatabaseProduct {
   /// The placement strategies that it offers besides its default, separated by spaces.
   std::string_view other_placements{};
   DataModel data_model{};
+  Bytes max_record_size{};  ///< 0 if no workload comes near a limit
 
   bool is_generic() const { return facts.empty(); }
 };

@@ -42,17 +42,6 @@ Problem make_plausibility_warning(std::string setting, std::string message,
 
 // Each check below appends its findings to `found`.
 
-void check_replication_factor(const PlausibilityInput& input, std::vector<Problem>& problems) {
-  const Scenario& e = input.e;
-  if (e.system_properties().replicas <= e.cluster.nodes) return;
-  problems.push_back(
-      make_plausibility_warning("/store/replication/replicas",
-                                fmt::format("replication factor {} exceeds the number of nodes "
-                                            "(/cluster/nodes): each record has only {}",
-                                            e.system_properties().replicas, e.cluster.nodes),
-                                fmt::format("use at most {}", e.cluster.nodes)));
-}
-
 void check_length_of_trace(const PlausibilityInput& input, std::vector<Problem>& problems) {
   const auto length = input.workload.length();
   if (!length) return;
@@ -272,12 +261,19 @@ void check_client_count(const PlausibilityInput& input, std::vector<Problem>& pr
       "choose a load-aware /store/replication/replica_choice, such as \"c3\""));
 }
 
-constexpr std::array kChecks{
-    add_input_file_notes,  check_replication_factor,    check_length_of_trace,
-    check_offered_load,    check_client_timeout,        check_percentile_sample_size,
-    add_notes_on_sampling, check_hot_key_imbalance,     add_system_warnings,
-    check_memory_use,      check_monotonic_insert_keys, check_warmup,
-    check_client_count,    check_backlogs_of_challenge};
+constexpr std::array kChecks{add_input_file_notes,
+                             check_length_of_trace,
+                             check_offered_load,
+                             check_client_timeout,
+                             check_percentile_sample_size,
+                             add_notes_on_sampling,
+                             check_hot_key_imbalance,
+                             add_system_warnings,
+                             check_memory_use,
+                             check_monotonic_insert_keys,
+                             check_warmup,
+                             check_client_count,
+                             check_backlogs_of_challenge};
 
 }  // namespace
 

@@ -74,9 +74,9 @@ TEST_F(AskedNumber, PercentileNeedsTenRequestsAboveIt) {
 TEST_F(AskedNumber, RarePercentileIsMarkedAndWarnedOfOnlyIfItDecides) {
   const std::string run = printed({"run", "c.json", "--set", R"(show=["ops.put.p99"])"});
   EXPECT_EQ(std::ranges::count(run, '~'), 4) << run;  // both p99.9, the p99 of put, and the legend
-  EXPECT_PRED2(lacks, run, "Warning");
+  EXPECT_PRED2(lacks, run, "warning: /duration");
   EXPECT_PRED2(has, printed({"run", "c.json", "--set", R"(objective=["ops.put.p99 < 1s"])"}),
-               "Warning: /duration: about 100 measured put requests");
+               "warning: /duration: about 100 measured put requests");
 }
 
 TEST_F(AskedNumber, BottleneckIsNamedOnlyIfSomethingIsWrong) {

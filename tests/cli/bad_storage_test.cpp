@@ -25,7 +25,7 @@ TEST(BadStorage, InvalidStorageSettingErrorSaysWhatToChange) {
       {R"("log": {"flush": "-1us"})", "/cluster/node/log/flush: \"-1us\""},
       {R"("log": {"stall": "2s", "stall_every": "1s"})",
        "/cluster/node/log/stall: the log would be stalled forever"},
-      {R"("memory": 100, "disk": {})", "/cluster/node/memory: 100 B is less than one record"},
+      {R"("memory": "100B", "disk": {})", "/cluster/node/memory: 100 B is less than one record"},
   };
   for (const Mistake& m : kMistakes) {
     std::ofstream{"bad.json"}

@@ -154,7 +154,8 @@ TEST(Live, DisplayShowsSlowAndDownNodesDuringTheRun) {
   EXPECT_EQ(late.find('x'), late.find("s ") + 3 + std::string{"▁"}.size()) << late;
   EXPECT_TRUE(late.ends_with("; 1 down")) << late;
   EXPECT_TRUE(line_with("2.00s", said.err).starts_with("  2.00s")) << said.err;
-  for (const std::string& line : lines_of(said.err)) EXPECT_LE(display_width(line), 80u) << line;
+  for (const std::string& line : lines_of(said.err))
+    EXPECT_TRUE(line.starts_with("shardsim: warning: ") || display_width(line) <= 80) << line;
 }
 
 }  // namespace

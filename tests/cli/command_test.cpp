@@ -23,7 +23,7 @@ namespace {
 
 constexpr const char* kSmall = R"({
   "name": "small", "question": "How long does a get take?", "duration": "300ms",
-  "cluster": {"nodes": 5},
+  "cluster": {"nodes": 5}, "accept": ["/cluster/topology"],
   "workload": {"arrivals": {"rate": "5k/s"}, "keys": {"count": 1000}},
   "expect": [{"metric": "ops.get.latency_us.p50", "at_most": 100000}]
 })";
@@ -135,7 +135,7 @@ TEST_F(Commands, RerunFindsItsTraceFromAnyResultFolder) {
   std::filesystem::create_directories("configs");
   std::ofstream{"configs/trace.csv"} << "1,a,1,10,1,get,0\n2,b,1,10,1,set,0\n";
   std::ofstream{"configs/traced.json"} << R"({
-    "name": "traced", "duration": "3s", "workload": {"trace": {"file": "trace.csv"}}})";
+    "name": "traced", "duration": "3s", "accept": ["/duration"], "workload": {"trace": {"file": "trace.csv"}}})";
   EXPECT_EQ(say({"run", "configs/traced.json", "--quiet"}).status, 0);
   EXPECT_EQ(say({"run", "configs/traced.json", "--quiet", "--out", "a/b/traced.json"}).status, 0);
   // The result of a rerun can itself be rerun, even after both folders have moved together.
@@ -351,15 +351,6 @@ TEST_F(Commands, CheckStrictRejectsZoneSpreadWithOnlyOneZone) {
   EXPECT_EQ(s.status, 2);
   EXPECT_NE(s.err.find("/store/replication/spread: it changes nothing here: all nodes are in one "
                        "zone (/cluster/topology)"),
-            std::string::npos)
-      << s.err;
-}
-
-TEST_F(Commands, CheckWarnsOfMoreReplicasThanNodes) {
-  const Spoken s = say({"check", "small.json", "--set", "store.replication.replicas=6"});
-  EXPECT_NE(s.err.find("shardsim: warning: --set: /store/replication/replicas: replication factor "
-                       "6 exceeds the number of nodes (/cluster/nodes): each record has only 5; "
-                       "use at most 5\n"),
             std::string::npos)
       << s.err;
 }

@@ -4,9 +4,11 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <regex>
+#include <vector>
 
 #include "sim/records/whole_file.h"
 #include "sim/scenario/machine.h"
@@ -113,18 +115,21 @@ TEST_F(Doubts, SweepReportsAnInterimSummaryAfterOneSeed) {
   EXPECT_GT(config.replications, 1u);
 }
 
-TEST_F(Doubts, WarningsAppearInTheOutputAndInResultFiles) {
-  const std::string said = say({"run", "few.json"}).out;
-  const std::size_t warning = said.find("\nWarning: /duration: about 20 measured get");
-  EXPECT_NE(warning, std::string::npos) << said;
-  EXPECT_LT(warning, said.find("\nResult: "));
+TEST_F(Doubts, WarningsGoToStderrAtEveryLevelAndIntoResultFiles) {
+  for (const char* option : {"--quiet", "--verbose", "--format=csv", "--jobs=1"}) {
+    const Spoken said = say({"run", "few.json", option});
+    const std::size_t at = said.err.find("warning: /duration");
+    EXPECT_NE(at, std::string::npos) << option << said.err;
+    EXPECT_EQ(said.err.rfind("warning: /duration"), at) << option << said.err;
+    EXPECT_EQ(said.out.find("/duration"), std::string::npos) << option << said.out;
+  }
   const auto result = nlohmann::json::parse(read_entire_file("results/few.json"));
   ASSERT_EQ(result["doubts"].size(), 1U);
   EXPECT_EQ(result["doubts"][0]["setting"], "/duration");
 
   const Spoken sweep =
       say({"run", "few.json", "--set", R"(sweep={"grid": {"/cluster/nodes": [5, 6]}})"});
-  EXPECT_NE(sweep.out.find("\nWarning: "), std::string::npos) << sweep.out;
+  EXPECT_NE(sweep.err.find("warning: /duration"), std::string::npos) << sweep.err;
   const auto summary = nlohmann::json::parse(read_entire_file("results/few/summary.json"));
   EXPECT_EQ(summary["doubts"][0]["point"]["/cluster/nodes"], 5);
 }
@@ -134,9 +139,9 @@ TEST_F(Doubts, AcceptListSuppressesWarnings) {
   const Spoken strict = say({"check", "accepts.json", "--strict"});
   EXPECT_EQ(strict.status, 0) << strict.err;
   EXPECT_EQ(strict.err, "");
-  EXPECT_EQ(say({"run", "accepts.json"}).out.find("Warning:"), std::string::npos);
+  EXPECT_EQ(say({"run", "accepts.json"}).err.find("warning:"), std::string::npos);
   // The warning stays suppressed in a rerun of the result.
-  EXPECT_EQ(say({"run", "results/few.json"}).out.find("Warning:"), std::string::npos);
+  EXPECT_EQ(say({"run", "results/few.json"}).err.find("warning:"), std::string::npos);
 }
 
 TEST_F(Doubts, AcceptListEntryMustNameAKnownSettingButNeedNotMatchAWarning) {
@@ -246,14 +251,17 @@ struct Refused {
 
 TEST_F(Doubts, WarningHasSeparateSettingLocationAndFix) {
   const ConfigFile config = config_from_text(
-      "{\"cluster\": {\"nodes\": 4},\n\"store\": {\"replication\": {\"replicas\": 5}}}", "c.json",
-      {}, built_in());
-  const ConfigWarning first = config_warnings(config).at(0);
-  EXPECT_EQ(first.kind, Problem::Kind::warning);
+      "{\"workload\": {\"arrivals\": {\"rate\": 200}, \"mix\": {\"get\": 1}},\n\"duration\": "
+      "\"100ms\"}",
+      "c.json", {}, built_in());
+  const std::vector<ConfigWarning> all = config_warnings(config);
+  const auto found = std::ranges::find(all, Problem::Kind::warning, &Problem::kind);
+  ASSERT_NE(found, all.end());
+  const ConfigWarning& first = *found;
   EXPECT_EQ(first.place, "c.json:2");
-  EXPECT_EQ(first.setting, "/store/replication/replicas");
-  EXPECT_TRUE(first.what.ends_with("each record has only 4")) << first.what;
-  EXPECT_EQ(first.instead, "use at most 4");
+  EXPECT_EQ(first.setting, "/duration");
+  EXPECT_TRUE(first.what.starts_with("about 20 measured get requests")) << first.what;
+  EXPECT_EQ(first.instead, "run for at least 5s");
 }
 
 TEST_F(Doubts, MissingGraphFileErrorIsNotAttributedToTheTraceFile) {

@@ -87,7 +87,8 @@ TEST_F(GivenSettings, AResultWithoutThemNamesWhatStaysFixed) {
     };
     EXPECT_NE(warning(kRedisCosts).find("/cluster/node/service"), std::string::npos);
     EXPECT_NE(warning(kFiveReplicas).find("/store/replication/read_quorum"), std::string::npos);
-    EXPECT_EQ(warning("duration=30ms"), "");
+    EXPECT_EQ(warning("duration=2s").find("/cluster/node"), std::string::npos);
+    EXPECT_EQ(warning("duration=2s").find("/store/"), std::string::npos);
     EXPECT_FALSE(nlohmann::json::parse(read_entire_file("x.json")).contains("given"));
   }
 }

@@ -200,15 +200,13 @@ TEST_F(Precedence, VnodesReachTheLab) {
             output("--strategies", "modulo,ring:virtual_nodes=2,jump").at("strategies"));
 }
 
-TEST_F(Precedence, NamesWorkInAnySpellingAndMinutesOfRetentionGetAWarning) {
+TEST_F(Precedence, NamesWorkInAnySpelling) {
   const ConfigFile config =
       cell("KV-Store", {"product=Redis Cluster", "mitigations=Front-Cache", "rate_factor=50%"});
   EXPECT_EQ(resolved(config, "/product"), R"("redis_cluster")");
   EXPECT_EQ(resolved(config, "/store/mitigations/0/kind"), R"("front_cache")");
   EXPECT_EQ(number(config, kRateTarget), 18'000);
-  EXPECT_TRUE(has_printed(say({"check", "time-series", "--design", "device", "--challenge", "join",
-                               "--set", "retention=6m"}),
-                          "means minutes"));
+  EXPECT_EQ(say({"check", "time-series", "--design", "device", "--challenge", "join"}).status, 0);
   EXPECT_TRUE(
       has_printed(say({"check", "kv_store", "--over", "keys=1,500,000"}), "commas separate"));
 }
@@ -266,8 +264,9 @@ class PrecedenceOfRandomSettings
         R"({"extends": "base.json", "designs": {"own": {}}, "challenges": {"own": {}}})");
     ConfigOverrides options;
     for (const auto& [source, form, n] : statements) {
-      const Tree value =
-          form.setting == kOperationRatesSetting ? Tree{{kOperations.at(system_), n}} : Tree(n);
+      const Tree value = form.setting == kOperationRatesSetting ? Tree{{kOperations.at(system_), n}}
+                         : form.setting == kThrottleSetting     ? Tree(std::to_string(n) + "B/s")
+                                                                : Tree(n);
       if (source == StatedIn::base) base[Tree::json_pointer{form.setting}] = value;
       if (source == StatedIn::file) file[Tree::json_pointer{form.setting}] = value;
       if (source == StatedIn::design) middle["designs"]["own"][form.setting] = value;

@@ -414,7 +414,7 @@ TEST(RankedRun, KeySweepWithoutReadsWarnsAlsoWhenQuiet) {
   const auto warns = [](const char* setting) {
     const Spoken run = say({"run", "c.json", "-q", "--set", setting});
     EXPECT_EQ(run.status, 0) << run.err;
-    return run.out.find("Warning: /workload/mix: the workload has no reads") != std::string::npos;
+    return run.err.find("warning: /workload/mix: the workload has no reads") != std::string::npos;
   };
   EXPECT_TRUE(warns("seed=1"));
   EXPECT_FALSE(warns("workload.mix.get=1"));

@@ -134,7 +134,7 @@ TEST_F(Shorthands, DataSizeSetsTheKeyCountFromValueSizeAndReplicationFactor) {
   EXPECT_EQ(keys(sized, {R"(workload.value_size={"exponential": "2KiB"})"}), "2048");
   EXPECT_EQ(keys(sized, {"workload.keys.count=7"}), "7");
   EXPECT_EQ(
-      keys(R"("workload": {"value_size": 100, "keys": {"count": 7}})", {"store.data_size=3000"}),
+      keys(R"("workload": {"value_size": 100, "keys": {"count": 7}})", {"store.data_size=3000B"}),
       "10");
 }
 

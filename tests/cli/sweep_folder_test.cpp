@@ -158,7 +158,9 @@ TEST_F(SweepFolders, ChangedSeedOrShowSettingGivesNoStaleCachedOutput) {
 }
 
 TEST_F(SweepFolders, EditedOrTruncatedResultRerunsWithWarning) {
-  const std::vector<std::string> command{"run", "tiny.json", "--set", "replications=3"};
+  const std::vector<std::string> command{"run",   "tiny.json",
+                                         "--set", "replications=3",
+                                         "--set", R"(accept=["/duration", "/cluster/topology"])"};
   ASSERT_EQ(say(command).status, 0);
   const std::string index = read_entire_file("results/tiny/index.csv");
   const std::string edited = "results/tiny/000.json";

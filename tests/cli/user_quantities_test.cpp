@@ -244,7 +244,6 @@ TEST_F(UserQuantities, DefaultsThatContradictAnIntervalGetAWarning) {
         .has_value();
   };
   EXPECT_TRUE(warns({"interval=10s"}));
-  EXPECT_TRUE(warns({"interval=10s", "zipf=0", "keys=2M"}));
   EXPECT_FALSE(warns({"interval=10s", "zipf=1"}));
   EXPECT_FALSE(warns({"interval=10s", "devices=2M"}));
   EXPECT_FALSE(warns({}));

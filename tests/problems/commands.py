@@ -42,7 +42,10 @@ class CommandTest(unittest.TestCase):
         return done.stderr if status == 2 else done.stdout
 
     def words(self, *arguments, **settings):
-        return " ".join(self.say(*arguments, **settings).split())
+        """What say() returns, and then the warnings."""
+        said = self.say(*arguments, **settings)
+        warnings = [line for line in self.notes.splitlines() if line.startswith("shardsim: warning: ")]
+        return " ".join(" ".join([said, *warnings]).split())
 
     def cards(self, config, *options, **settings):
         return json.loads(self.say("run", config, "--json", "--out=r", *options, **settings))["scorecards"]

@@ -35,7 +35,7 @@ class FitTest(CommandTest):
     def fit_text(self, lines, *options):
         (self.folder / "m.csv").write_text("\n".join([*lines, ""]))
         self.printed = self.words("fit", "m.csv", "--out=m.json", "--overwrite", "--costs", "--rate=100", *options)
-        self.warnings = " ".join(self.printed.split("Warning: ")[1:])
+        self.warnings = " ".join(self.printed.split("shardsim: warning: ")[1:])
         self.problem = json.loads(re.sub("//.*", "", (self.folder / "m.problem.json").read_text()))
         return {name: microseconds(cost) for name, cost in self.problem["cluster"]["node"]["service"].items()}
 

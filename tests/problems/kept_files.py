@@ -14,7 +14,8 @@ from commands import BINARY, HOT_KEY, TINY, CommandTest, main
 CARD = {**TINY, "designs": {"modulo": {"strategy": "modulo"}, "ring": {"strategy": "ring"}},
         "challenge": {"at": "20ms", "adapt": "20ms", "window": "200ms", "min_requests": 0},
         "challenges": {"hot key": HOT_KEY}, "strengths": {"hot": "10%"}}
-SINGLE = {"duration": "100ms", "cluster": {"nodes": 4}, "workload": {"arrivals": {"rate": 500}, "keys": {"count": 100}}}
+SINGLE = {"duration": "100ms", "cluster": {"nodes": 4}, "workload": {"arrivals": {"rate": 500}, "keys": {"count": 100}},
+          "accept": ["/duration", "/cluster/topology"]}
 SWEEP = {**SINGLE, "replications": 1, "sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}}}
 MINE = '{"mine": 1}'
 RELEASED = pathlib.Path(__file__).resolve().parents[1] / "released/results/b473cf95"

@@ -38,20 +38,22 @@ class ValueTest(CommandTest):
 
 
 class Units(ValueTest):
-    def warnings(self, system, option):
-        self.say("run", system, "-q", "--design", DESIGNS[system], option, rate=100, nodes=6, **SHORT,
-                 **{"select.challenges": ["join", "popular tag"] if system == "video" else ["join"]})
-        return " ".join(line for line in self.notes.splitlines() if "warning" in line)
+    def quiet_run(self, system, option, status):
+        return self.say("run", system, "-q", "--design", DESIGNS[system], option, status=status, rate=100, nodes=6,
+                        **SHORT, **{"select.challenges": ["join", "popular tag"] if system == "video" else ["join"]})
 
-    def test_implausible_bare_numbers_get_a_warning_also_in_quiet_runs(self):
-        for system, bare, warning, clear in [
-                ("orders", "--set=data_size=45000", "means bytes", "--set=data_size=45000B"),
-                ("orders", "--set=throttle=100", "means bytes", "--set=throttle=25000000"),
-                ("video", "--set=popular_tag=20", "means 2000%", "--set=popular_tag=20x"),
-                ("orders", "--set=join=2x", "means 2 nodes", "--set=join=2"),
-                ("orders", "--over=keys=10,20,40k", "10k,20k,40k", "--over=keys=500,1k")]:
-            self.assertIn(warning, self.warnings(system, bare))
-            self.assertEqual(self.warnings(system, clear), "")
+    def test_ambiguous_numbers_are_refused_with_their_likely_spellings(self):
+        for system, bare, spellings, clear in [
+                ("orders", "--set=data_size=45000", ["45000GB", "45000MB", "45000B"], "--set=data_size=45000B"),
+                ("orders", "--set=throttle=100", ["100MB/s"], "--set=throttle=25000000"),
+                ("video", "--set=popular_tag=20", ["20%", "20x"], "--set=popular_tag=20x"),
+                ("orders", "--set=join=2x", ["join=100%", "join=2"], "--set=join=2"),
+                ("time_series", "--set=retention=6m", ["6min", "180d"], "--set=retention=6min"),
+                ("orders", "--over=keys=10,20,40k", ["10k,20k,40k"], "--over=keys=500,1k")]:
+            message = self.quiet_run(system, bare, 2)
+            for spelling in spellings:
+                self.assertIn(spelling, message)
+            self.quiet_run(system, clear, 0)
 
     def test_ordinary_spellings_equal_the_standard_ones(self):
         self.assertEqual(self.resolved("orders", price="$900", disk="2x1.9TB", retention="3 months", database="redis"),

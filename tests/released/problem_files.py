@@ -17,7 +17,7 @@ import tempfile
 
 RECORD = pathlib.Path(__file__).parent / "results/2d1c8538/problem_files.txt"
 PRODUCTS = "generic cassandra citus cockroachdb dynamodb mongodb postgresql redis_cluster scylladb vitess".split()
-LIGHT = ["nodes=9", "cores=64", "keys=2000", "rate=200", "challenge.min_requests=0", "challenge.at=10ms"]
+LIGHT = ["cores=64", "keys=2000", "rate=200", "challenge.min_requests=0", "challenge.at=10ms"]
 # Even shares, so that a short run has each operation.
 OPERATIONS = {"kv_store": "get put", "time_series": "write last recent dashboard",
               "feed": "post home user tweet follow", "video": "get view creator tag upload edit",
@@ -30,6 +30,8 @@ def files_of(binary, system, product):
     """The header of each file, which is empty for JSON. No files if the product refuses the system."""
     mix = ",".join(f'"{name}":1' for name in OPERATIONS[system].split())
     options = [f"--set={value}" for value in [*LIGHT, f"mix={{{mix}}}", f"product={product}"]]
+    if product != "postgresql":
+        options.append("--set=nodes=9")
     if system == "feed":
         options.append("--set=follows=20")
     with tempfile.TemporaryDirectory() as folder:

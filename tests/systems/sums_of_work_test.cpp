@@ -34,7 +34,7 @@ INSTANTIATE_TEST_SUITE_P(
                     Work{"FirstWriteInAWindow", "write",
                          R"("system": "time_series",
                 "time_series": { "partition_by": "device_and_window", "window": "100ms",
-                                 "first_write": 50, "dashboard_devices": 1, "retention": "1m" })",
+                                 "first_write": 50, "dashboard_devices": 1, "retention": "1min" })",
                          "put", 50},
                     Work{"ShardsOfACounter", "views",
                          R"("system": "video", "video": { "counter_shards": 30 })", "get", 30},

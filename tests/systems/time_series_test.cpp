@@ -81,7 +81,7 @@ TEST(TimeSeries, WindowsBegunMetricCountsEachDeviceThatWritesInANewTimeWindowOnc
   // one of 500 devices.
   const Json m = metrics_of(
       "time_series",
-      R"("partition_by": "device_and_window", "window": "2s", "retention": "1m", "history": "1m",
+      R"("partition_by": "device_and_window", "window": "2s", "retention": "1min", "history": "1m",
          "across": "1m", "resolution": "15s")",
       R"("duration": "2s", "cluster": { "nodes": 6 },
          "workload": { "arrivals": { "process": "constant", "rate": "1k/s" },

@@ -12,18 +12,6 @@
 
 namespace shardsim {
 
-namespace {
-
-/// Whether a verdict misleads without the warning, so that even `--quiet` prints it.
-bool qualifies_verdict(const Problem& warning) {
-  const std::string& setting = warning.setting;
-  return setting == "/store/mitigations" || setting == "/store/rebalance/interval" ||
-         setting == "/store/rebalance/throttle_new_writes" ||
-         (setting.starts_with("/cluster/") && setting.ends_with("/weight"));
-}
-
-}  // namespace
-
 Document warnings_document(std::span<const ConfigWarning> warnings) {
   Document doc;
   std::map<std::string_view, std::size_t> count;
@@ -33,11 +21,10 @@ Document warnings_document(std::span<const ConfigWarning> warnings) {
     const bool is_of_keys = is_key_sweep_warning(w);
     if (w.kind != Problem::Kind::warning || (count[w.setting] == 0 && !is_of_keys)) continue;
     const std::size_t more = is_of_keys ? 0 : std::exchange(count[w.setting], 0) - 1;
-    doc.warning(
-        fmt::format("{}{}{}{}", w.setting.empty() ? "" : w.setting + ": ", w.problem_and_fix_text(),
-                    w.point.empty() ? "" : " (" + full_selection_text(w.point) + ")",
-                    more == 0 ? "" : fmt::format("; and {} more (shardsim check)", more)),
-        is_of_keys || qualifies_verdict(w) ? Verbosity::quiet : Verbosity::normal);
+    doc.warning(fmt::format("{}{}{}{}", w.setting.empty() ? "" : w.setting + ": ",
+                            w.problem_and_fix_text(),
+                            w.point.empty() ? "" : " (" + full_selection_text(w.point) + ")",
+                            more == 0 ? "" : fmt::format("; and {} more (shardsim check)", more)));
   }
   for (const ConfigWarning& w : warnings) {
     if (w.kind == Problem::Kind::file) doc.text("Read " + w.problem_and_fix_text());

@@ -23,7 +23,7 @@ struct Session {
 
 inline void print_document(const Session& session, const Document& document,
                            Verbosity level = Verbosity::normal) {
-  session.terminal.out << document.render(session.terminal, level);
+  document.print(session.terminal, level);
 }
 
 inline Verbosity verbosity_from_flags(bool quiet, bool verbose) {

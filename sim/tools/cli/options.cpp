@@ -14,7 +14,6 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/config/missing_units.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/output/terminal.h"
 #include "sim/tools/runs/result_folder.h"
@@ -231,26 +230,22 @@ TableFormat table_format(const CLI::App& command) {
   return word == "latex" ? TableFormat::latex : TableFormat::csv;
 }
 
-void print_settings_without_effect(const Terminal& terminal, const ConfigFile& config, bool quiet) {
-  for (const Problem& p : config.without_effect) {
-    if (!quiet || p.place.starts_with("--")) print_problem(terminal, Problem::Kind::warning, p);
-  }
-  if (!quiet) return;  // the output has these among its warnings
-  for (const Problem& p : missing_unit_warnings(config))
-    print_problem(terminal, Problem::Kind::warning, p);
+void print_settings_without_effect(const Terminal& terminal, const ConfigFile& config) {
+  for (const Problem& p : config.without_effect) print_problem(terminal, Problem::Kind::warning, p);
 }
 
 void print_caveats_beside_tables(const Terminal& terminal, const Document& caveats,
                                  Verbosity level) {
   if (terminal.tables == TableFormat::text) return;
+  for (const std::string& text : caveats.warnings()) print_message(terminal, "warning: " + text);
   for (const std::string& line : caveats.summary_lines(level)) print_message(terminal, line);
 }
 
 void OutputFlags::print_document_or_json(const Session& session, const Document& document,
                                          const nlohmann::ordered_json& as_json,
                                          int json_indent) const {
-  session.terminal.out << (json ? json_text(as_json, json_indent) + "\n"
-                                : document.render(session.terminal, verbosity()));
+  if (!json) return document.print(session.terminal, verbosity());
+  session.terminal.out << json_text(as_json, json_indent) << "\n";
 }
 
 ConfigOverrides ConfigArguments::overrides() const {

@@ -104,9 +104,8 @@ void add_verbose_option(CLI::App& command, bool& verbose);
 void add_format_option(CLI::App& command);
 TableFormat table_format(const CLI::App& command);
 
-/// Prints the warnings about settings without effect, before any run starts. `quiet` keeps those
-/// about settings of the command line, which the user has just typed.
-void print_settings_without_effect(const Terminal& terminal, const ConfigFile& config, bool quiet);
+/// Prints the warnings about settings without effect, before any run starts.
+void print_settings_without_effect(const Terminal& terminal, const ConfigFile& config);
 
 /// With --format, stdout has only tables, so the caveats go to stderr. Otherwise prints nothing.
 void print_caveats_beside_tables(const Terminal& terminal, const Document& caveats,

@@ -532,7 +532,7 @@ int run_config(const Session& session, const RunArguments& given) {
         "run\" runs a single point",
         a.config));
   }
-  print_settings_without_effect(session.terminal, config, a.quiet);
+  print_settings_without_effect(session.terminal, config);
   if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out, session.outputs);
   if (a.live) require_single_run_config(config, "--live");
   const Session with_rules{session.registries, session.terminal,

@@ -199,14 +199,13 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   for (const std::string& file : {arguments.out, arguments.json_out}) {
     if (!file.empty()) check_output(file, Output::result, session.outputs);
   }
-  print_settings_without_effect(session.terminal, config, arguments.quiet);
+  print_settings_without_effect(session.terminal, config);
   ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
   if (is_on_screen) {
     options.answered = [&](const Capacities& answer) {
       progress.clear();
-      t.out << capacity_document(config, answer, options).render(t, arguments.verbosity())
-            << std::flush;
+      capacity_document(config, answer, options).print(t, arguments.verbosity());
     };
   }
   const ExpectedTime time = progress.is_on() ? capacity_time(config, options) : ExpectedTime{};
@@ -323,7 +322,7 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& give
   BreakevenOptions options = parse_setting_range_option(ranges[0], system, session.registries);
   options.seeds = arguments.seeds;
   options.jobs = arguments.jobs;
-  print_settings_without_effect(session.terminal, config, arguments.quiet);
+  print_settings_without_effect(session.terminal, config);
   if (!arguments.metric.empty()) options.metric = resolve_metric_pointer(arguments.metric);
   if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
   ProgressBar progress{session.terminal, arguments.quiet};
@@ -386,7 +385,7 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   if (path.empty()) path = std::filesystem::path{"results"} / (config.name + "_advised.json");
   check_output(path, Output::advised_config, session.outputs);
   if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
-  print_settings_without_effect(t, config, arguments.quiet);
+  print_settings_without_effect(t, config);
   const Verbosity level = arguments.verbosity();
   // If stdout is for programs, the log goes to stderr.
   std::ostream& log_stream = arguments.json || t.tables != TableFormat::text ? t.err : t.out;

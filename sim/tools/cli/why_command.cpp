@@ -42,7 +42,7 @@ int explain_slowest_requests(const Session& session, const WhyArguments& argumen
   if (!arguments.trace_out.empty())
     validate_trace_output(config, arguments.trace_out, session.outputs);
   if (!arguments.out.empty()) check_output(arguments.out, Output::result, session.outputs);
-  print_settings_without_effect(t, config, arguments.quiet);
+  print_settings_without_effect(t, config);
   const bool on_screen = !arguments.quiet && !arguments.json && t.tables == TableFormat::text;
   ProgressBar progress{t, arguments.quiet};
   const bool traces_slowest = on_screen || !arguments.out.empty();

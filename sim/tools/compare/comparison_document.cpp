@@ -300,18 +300,25 @@ Document caveats_of_results(const ComparedResult& compared) {
   const Document before = caveats_document(compared.assessment_before);
   const Document after = caveats_document(compared.assessment_after);
   Document doc;
-  for (const Document* own : {&before, &after}) {
-    const std::vector<std::string> others =
-        (own == &before ? after : before).summary_lines(Verbosity::normal);
-    for (const std::string& line : own->summary_lines(Verbosity::normal)) {
-      const bool is_shared = std::ranges::count(others, line) > 0;
-      if (is_shared && own == &after) continue;
-      const std::string& path = own == &before ? compared.before : compared.after;
-      doc.text(fmt::format("[{}] {}", is_shared ? "both" : path, line),
-               std::ranges::count(own->summary_lines(), line) > 0 ? Verbosity::quiet
-                                                                  : Verbosity::normal);
+  // Calls `add` with each line of either result and its label, once for those that both have.
+  const auto for_each_line = [&](const auto& lines_of, const auto& add) {
+    for (const Document* own : {&before, &after}) {
+      const std::vector<std::string> others = lines_of(own == &before ? after : before);
+      for (const std::string& line : lines_of(*own)) {
+        const bool is_shared = std::ranges::count(others, line) > 0;
+        if (is_shared && own == &after) continue;
+        const std::string& path = own == &before ? compared.before : compared.after;
+        add(fmt::format("[{}] {}", is_shared ? "both" : path, line),
+            std::ranges::count(own->summary_lines(), line) > 0);
+      }
     }
-  }
+  };
+  for_each_line([](const Document& own) { return own.warnings(); },
+                [&](const std::string& text, bool /*is_summary*/) { doc.warning(text); });
+  for_each_line([](const Document& own) { return own.summary_lines(Verbosity::normal); },
+                [&](const std::string& text, bool is_summary) {
+                  doc.text(text, is_summary ? Verbosity::quiet : Verbosity::normal);
+                });
   return doc;
 }
 

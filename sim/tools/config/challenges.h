@@ -31,7 +31,7 @@ struct NamedChallenge {
   /// Its workload and faults. They take precedence over all other forms of the same quantity.
   SweepValues changes{};
   DeclaredStrength strength{};
-  std::vector<Problem> unit_warnings{};  ///< on the strength that the user has stated
+  std::vector<Problem> unit_errors{};  ///< of the strength that the user has stated
 };
 
 /// The challenges, with "normal" first. `config` has the settings of a run.

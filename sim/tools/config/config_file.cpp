@@ -7,6 +7,7 @@
 #include "sim/config/quantities.h"
 #include "sim/config/renamed.h"
 #include "sim/config/text.h"
+#include "sim/config/value_origin.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/product_defaults.h"
@@ -78,10 +79,13 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
   const JsonValue* nodes = value_at(config, "/cluster/nodes");
   if (nodes != nullptr && scenario.cluster.product->is_unsharded &&
       parse_count(*nodes).value != scenario.cluster.nodes) {
+    // Trying the product on a config for several nodes is deliberate.
+    const JsonValue* product = config.find("product");
+    const bool is_tried = product != nullptr && is_written_after(*product, *nodes);
     report.without_effect.push_back(with_source_location(
-        {Problem::Kind::warning, "/cluster/nodes",
+        {is_tried ? Problem::Kind::warning : Problem::Kind::error, "/cluster/nodes",
          fmt::format("has no effect, because {} has one primary", scenario.cluster.product->name),
-         "/store/replication/replicas adds standbys"},
+         "remove it; /store/replication/replicas adds standbys"},
         config, file));
   }
   // Only the first reading tells which product printed a shard list.

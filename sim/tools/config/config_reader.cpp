@@ -21,6 +21,7 @@
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/given_settings.h"
 #include "sim/tools/config/implied_settings.h"
+#include "sim/tools/config/impossible_settings.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/late_load_changes.h"
 #include "sim/tools/config/listed_defaults.h"
@@ -104,9 +105,13 @@ class ConfigReader {
     if (config_.points.empty() && !errors_.list.empty()) return;
     warn_of_idle_planner_plugins(config_);
     reject_unused_lab_section(root);
-    for (Problem& p : unused_.problems(selects_points_))
-      (p.kind == Problem::Kind::note ? resolution_->notes : config_.without_effect)
-          .push_back(std::move(p));
+    for (const Problem& p : unused_.problems(selects_points_)) {
+      if (p.kind != Problem::Kind::error) {
+        (p.kind == Problem::Kind::note ? resolution_->notes : config_.without_effect).push_back(p);
+      } else if (options_.trial.empty()) {  // a search finds out itself that a value has no effect
+        refuse({p});
+      }
+    }
     if (!names_are_valid) return;
     selector.select_displayed_designs();
     for (std::size_t i = 0; i < config_.points.size(); i += config_.replications)
@@ -135,11 +140,16 @@ class ConfigReader {
       config_.without_effect.push_back(warning);
   }
 
-  /// One warning per setting suffices.
-  void warn_of_units(const std::vector<Problem>& warnings) {
-    for (const Problem& p : warnings) {
-      if (std::ranges::count(resolution_->unit_warnings, p.setting, &Problem::setting) == 0)
-        resolution_->unit_warnings.push_back(p);
+  bool is_stored() const { return config_.resolved || config_.file.ends_with("summary.json"); }
+
+  /// Refuses ambiguous or impossible input, once per setting. A stored result that has it must
+  /// still run, so that gets a warning.
+  void refuse(const std::vector<Problem>& problems) {
+    for (Problem p : problems) {
+      const bool may_be_stored = is_stored() && !(config_.resolved && p.place.starts_with("--"));
+      if (may_be_stored) p.kind = Problem::Kind::warning;
+      std::vector<Problem>& list = may_be_stored ? config_.without_effect : errors_.list;
+      if (std::ranges::count(list, p.setting, &Problem::setting) == 0) list.push_back(std::move(p));
     }
   }
 
@@ -191,7 +201,7 @@ class ConfigReader {
     check_run_count(top);
     if (top.sweep != nullptr) {
       read_columns(top.sweep->find("columns"));
-      warn_of_units(unit_on_last_value_warnings(*top.sweep, config_.file));
+      refuse(unit_on_last_value_errors(*top.sweep, config_.file));
     }
     DesignedSweep sweep = apply_designs(sweep_points(top.sweep, config_.file, errors_.list), top,
                                         root, config_.columns, known_, errors_);
@@ -331,7 +341,8 @@ class ConfigReader {
       const JsonValue* now = is_as_written ? &swept.second : value_at(given.config, swept.first);
       if (now != nullptr) selection.emplace_back(swept.first, compact_json_text(*now));
     }
-    warn_of_units(implausible_size_warnings(given.config, known_.rows(), config_.file));
+    refuse(implausible_size_errors(given.config, known_.rows(), config_.file));
+    refuse(retention_in_minutes_errors(given.config, config_.file));
     resolver_.apply_trial(given, options_.trial);
     JsonValue config = resolver_.expand(given);
     if (config_.first == nullptr) resolution_->first = given;
@@ -387,7 +398,7 @@ class ConfigReader {
       return add_point(std::move(plain), given_settings_json(given.config, swept),
                        given.overridden);
     for (const NamedChallenge& challenge : challenges) {
-      warn_of_units(challenge.unit_warnings);
+      refuse(challenge.unit_errors);
       const std::size_t earlier_errors = errors_.list.size();
       JsonValue own = given.config;
       write_challenge_section(own, challenge, slo_);
@@ -431,14 +442,14 @@ class ConfigReader {
       fit_.note_kind_of_challenge(point);
       fit_.allow_for_failover(point, reading);
     }
-    suggest_plugin_options(report.errors, config, registries_,
-                           config_.resolved || config_.file.ends_with("summary.json"));
+    suggest_plugin_options(report.errors, config, registries_, is_stored());
     errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());
     unused_.add(point, report.without_effect, overridden);
     if (report.errors.empty()) {
-      for (Problem& p : scenario.validation_errors()) {
-        errors_.list.push_back(with_source_location(std::move(p), config, config_.file));
-      }
+      const std::vector<Problem> contradictions = scenario.validation_errors();
+      for (const Problem& p : contradictions)
+        errors_.list.push_back(with_source_location(p, config, config_.file));
+      if (contradictions.empty()) refuse(impossible_setting_errors(config, scenario, config_.file));
       apply_input_file_defaults(config, scenario, config_, trace_lengths_);
       warn_of_tables_exempt_from_swept_placement(scenario, point.values);
       for (const Problem& p : late_load_change_warnings(scenario)) warn_once(p);

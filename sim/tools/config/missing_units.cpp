@@ -4,12 +4,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <optional>
 #include <string_view>
 
 #include "sim/config/quantities.h"
-#include "sim/tools/config/config_file.h"
-#include "sim/tools/config/resolver.h"
+#include "sim/config/text.h"
+#include "sim/tools/config/workload_shorthands.h"
 
 namespace shardsim {
 
@@ -53,55 +54,64 @@ std::string values_with_last_unit(const std::vector<JsonValue>& values) {
 
 }  // namespace
 
-std::vector<Problem> missing_unit_warnings(const ConfigFile& config) {
-  if (!config.resolution) return {};
-  std::vector<Problem> warnings = config.resolution->unit_warnings;
-  std::erase_if(warnings, [&](const Problem& p) {
-    return std::ranges::count(config.first->accept, p.setting, to_json_pointer) > 0;
-  });
-  return warnings;
-}
-
 double bare_number_of(const JsonValue& value) {
   const bool is_bare =
       value.is_number() || value.text.find_first_not_of("0123456789.,") == std::string::npos;
   return is_bare ? parse_real(value).value.value_or(NAN) : NAN;
 }
 
-std::vector<Problem> implausible_size_warnings(const JsonValue& config,
-                                               const std::vector<FieldRow>& settings,
-                                               const std::string& file) {
-  std::vector<Problem> warnings;
+std::vector<Problem> implausible_size_errors(const JsonValue& config,
+                                             const std::vector<FieldRow>& settings,
+                                             const std::string& file) {
+  std::vector<Problem> errors;
   for (const FieldRow& row : settings) {
     if (row.min_plausible.count == 0) continue;
     for (const std::string& pointer : pointers_of_setting_in(config, row.pointer)) {
       const JsonValue& value = *value_at(config, pointer);
       const double bytes = bare_number_of(value);
       if (!(bytes > 0 && bytes < static_cast<double>(row.min_plausible.count))) continue;
-      warnings.push_back(
-          {Problem::Kind::warning, pointer, value.text + " has no unit, so it means bytes",
-           fmt::format("write {0}MB or {0}GB, or {0}B if that is intended", value.text),
+      errors.push_back(
+          {Problem::Kind::error, pointer, value.text + " has no unit, and is very small in bytes",
+           fmt::format("write {0}MB{1} or {0}GB{1}, or {0}B{1} if that is intended", value.text,
+                       pointer.ends_with("throttle") || pointer.ends_with("bandwidth") ? "/s" : ""),
            value_origin_text(value, file)});
     }
   }
-  return warnings;
+  return errors;
 }
 
-std::vector<Problem> unit_on_last_value_warnings(const JsonValue& sweep, const std::string& file) {
-  std::vector<Problem> warnings;
+std::vector<Problem> unit_on_last_value_errors(const JsonValue& sweep, const std::string& file) {
+  std::vector<Problem> errors;
   for (const char* block : {"grid", "zip"}) {
     if (sweep.find(block) == nullptr) continue;
     for (const auto& [setting, list] : sweep.find(block)->members) {
       const std::string intended = values_with_last_unit(list.elements);
       if (intended.empty()) continue;
-      warnings.push_back({Problem::Kind::warning, to_json_pointer(setting),
-                          fmt::format("the unit of {} does not apply to the values before it",
-                                      list.elements.back().text),
-                          fmt::format("did you mean {}?", intended),
-                          value_origin_text(list, file)});
+      errors.push_back({Problem::Kind::error, to_json_pointer(setting),
+                        fmt::format("the unit of {} does not apply to the values before it",
+                                    list.elements.back().text),
+                        fmt::format("write {}, or the last value as a plain number", intended),
+                        value_origin_text(list, file)});
     }
   }
-  return warnings;
+  return errors;
+}
+
+std::vector<Problem> retention_in_minutes_errors(const JsonValue& config, const std::string& file) {
+  std::vector<Problem> errors;
+  for (const char* setting : kRetentionSettings) {
+    const JsonValue* retention = value_at(config, setting);
+    if (retention == nullptr) continue;
+    std::string_view unit = retention->text;
+    const std::optional<Decimal> number = consume_leading_decimal(unit);
+    if (!number || trimmed(unit) != "m") continue;
+    const double count = decimal_to_double(*number);
+    errors.push_back({Problem::Kind::error, setting,
+                      compact_json_text(*retention) + " may mean minutes or months",
+                      fmt::format(R"(write "{}min" or "{}d")", count, 30 * count),
+                      value_origin_text(*retention, file)});
+  }
+  return errors;
 }
 
 }  // namespace shardsim

@@ -30,7 +30,6 @@ struct Resolution {
   std::vector<std::string> left_out_columns{};
   /// By point, the operations of its mix and its extra requests; none for a trace.
   std::map<Selection, std::vector<std::string>> operations{};
-  std::vector<Problem> unit_warnings{};  ///< on values that probably lack their unit
   /// The replication factor to which `data_size` refers, if some point has another; otherwise 0.
   std::uint32_t data_size_replicas{};
   /// The core count at which `node_rate` was stated, if the sweep varies the cores; otherwise 0.

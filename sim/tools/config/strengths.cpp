@@ -78,7 +78,7 @@ class StrengthSetter {
     }
     const JsonValue origin = stated != nullptr ? *stated : *target;
     ChallengeStrength strength = stated != nullptr ? convert(*stated, *given) : *given;
-    if (stated != nullptr) warn_of_ambiguous_unit(*stated, strength);
+    if (stated != nullptr) check_unit(*stated, strength);
     if (stated == nullptr && declared_.max_write_factor > 0 && is_share_of_rate() &&
         origin_of(origin) <= origin_of(declared_.setting)) {
       constexpr double kRounding = 1 + 1e-6;
@@ -150,19 +150,21 @@ class StrengthSetter {
     return count.value <= 1 ? std::optional{count} : std::nullopt;
   }
 
-  void warn_of_ambiguous_unit(const JsonValue& stated, const ChallengeStrength& strength) {
-    const auto warn = [&](std::string what, std::string instead) {
-      challenge_.unit_warnings.push_back(
-          {Problem::Kind::warning, fmt::format("{}/{}", kStrengthsSetting, declared_.name),
+  void check_unit(const JsonValue& stated, const ChallengeStrength& strength) {
+    const auto refuse = [&](std::string what, std::string instead) {
+      challenge_.unit_errors.push_back(
+          {Problem::Kind::error, fmt::format("{}/{}", kStrengthsSetting, declared_.name),
            std::move(what), std::move(instead), value_origin_text(stated, errors_.file)});
     };
     if (strength.unit == StrengthUnit::share && strength.value > 1 && bare_number_of(stated) > 1)
-      warn(fmt::format("{} has no unit, so it means {}", stated.text, strength.value_text()),
-           fmt::format("write {0}%, or {0}x if that is intended", stated.text));
+      refuse(fmt::format("{} has no unit, and as a share it would be {}", stated.text,
+                         strength.value_text()),
+             fmt::format("write {0}%, or {0}x if that is intended", stated.text));
     if (stated.text.ends_with('x') && strength.unit == StrengthUnit::number &&
         (setting_.ends_with("/add_nodes") || setting_.ends_with("/remove_random")))
-      warn(fmt::format("{} means {} nodes, not a factor", stated.text, strength.value_text()),
-           "write a count or a share; a join of 100% doubles the cluster");
+      refuse(fmt::format("{} is a factor, not a number of nodes", stated.text),
+             fmt::format("write {0}={1} for {1} nodes, or a share: join=100% doubles the cluster",
+                         declared_.name, strength.value_text()));
   }
 
   /// Converts between a rate and a share of the normal one.

@@ -14,7 +14,6 @@
 #include "sim/scenario/shared_pilot.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/key_sweep.h"
-#include "sim/tools/config/missing_units.h"
 #include "sim/tools/config/sweep_caveats.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/values/shown_metric.h"
@@ -103,7 +102,6 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
   const auto chosen = all ? std::vector<bool>(points, true) : sample_sweep_points_to_check(points);
   const std::vector<std::string> decisive = decisive_metrics_of(config);
   DistinctWarnings warnings;
-  for (const Problem& p : missing_unit_warnings(config)) warnings.list.push_back({p});
   std::vector<Problem> errors;
   bool plugin_failed = false;  // another pilot run might wait for its timeout again
   Pilot of_design;
@@ -130,9 +128,8 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
           return p.predicts == Problem::Prediction::lasting_overload;
         });
       // Warnings about likely config mistakes come first, since those may cause the others.
-      for (const auto warning_of : {contradicting_default_warning, retention_in_minutes_warning}) {
-        if (const auto p = warning_of(point.config)) found.insert(found.begin(), *p);
-      }
+      if (const auto p = contradicting_default_warning(point.config))
+        found.insert(found.begin(), *p);
       for (const Problem& p : found) {
         const bool accepted = std::ranges::count(scenario->accept, p.setting, to_json_pointer) > 0;
         if (!accepted) warnings.add(p, point, config.file);

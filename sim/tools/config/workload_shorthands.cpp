@@ -489,35 +489,15 @@ void expand_workload_shorthands(ExpandingPoint& point, const JsonValue& shorthan
 std::optional<Problem> contradicting_default_warning(const JsonValue& point) {
   const auto has = [&](const char* setting) { return value_at(point, setting) != nullptr; };
   if (!has(kIntervalSetting) || !has("/system") || point.find("system")->text != "time_series" ||
-      has("/workload/trace"))
+      has("/workload/trace") || has(kDistributionTarget))
     return {};
-  std::vector<std::string_view> defaults;
-  if (!has(kDistributionTarget))
-    defaults.emplace_back("their activity follows Zipf's law, so a few write far more often");
-  if (has(kKeyCountTarget) && !has("/workload/arrivals"))
-    defaults.emplace_back("the request rate does not follow from their number");
-  if (defaults.empty()) return {};
   return Problem{
       Problem::Kind::warning, kIntervalSetting,
-      fmt::format("devices write every {}, but by default {}",
-                  value_at(point, kIntervalSetting)->text, fmt::join(defaults, ", and ")),
+      fmt::format("devices write every {}, but by default their activity follows Zipf's law, so a "
+                  "few write far more often",
+                  value_at(point, kIntervalSetting)->text),
       "/time_series/devices gives equal devices and their rate, in place of the key "
       "count and the arrival rate"};
-}
-
-std::optional<Problem> retention_in_minutes_warning(const JsonValue& point) {
-  for (const char* setting : kRetentionSettings) {
-    const JsonValue* retention = value_at(point, setting);
-    if (retention == nullptr) continue;
-    std::string_view unit = retention->text;
-    const std::optional<Decimal> number = consume_leading_decimal(unit);
-    if (!number || trimmed(unit) != "m") continue;
-    const double count = decimal_to_double(*number);
-    return Problem{Problem::Kind::warning, setting,
-                   compact_json_text(*retention) + " means minutes",
-                   fmt::format(R"(write "{}min", or "{}d" for months)", count, 30 * count)};
-  }
-  return {};
 }
 
 }  // namespace shardsim

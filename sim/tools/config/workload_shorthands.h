@@ -48,7 +48,5 @@ void expand_workload_shorthands(ExpandingPoint& point, const JsonValue& shorthan
 
 /// A warning if a default contradicts a value in the expanded config of a point.
 std::optional<Problem> contradicting_default_warning(const JsonValue& point);
-/// A warning if its retention is written like "6m", which is minutes.
-std::optional<Problem> retention_in_minutes_warning(const JsonValue& point);
 
 }  // namespace shardsim

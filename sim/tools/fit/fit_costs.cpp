@@ -368,8 +368,7 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
                  kAssumedRowsPerGet))
         .blank_line();
   }
-  for (const std::string& warning : notes.warnings)
-    doc.warning(warning, Verbosity::quiet).blank_line();
+  for (const std::string& warning : notes.warnings) doc.warning(warning).blank_line();
   doc.text(costs.held_out.empty()
                ? "Holdout check: needs measurements at one more load"
                : "Holdout check: the highest load as measured (error of its prediction "
@@ -377,7 +376,7 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   if (!costs.held_out.empty()) doc.table(holdout_error_table(costs));
   doc.blank_line();
   for (const std::string& warning : calibration_warnings(costs, system))
-    doc.warning(warning, Verbosity::quiet).blank_line();
+    doc.warning(warning).blank_line();
   if (!choices.quiet && !choices.rate && !costs.by_latency) {
     const MetricValues run = simulate(*config.first, {}).metrics;
     doc.text(fmt::format("CPU utilization at {}: {} simulated, {} measured",

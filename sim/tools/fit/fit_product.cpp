@@ -68,6 +68,11 @@ JsonValue FittedCluster::cluster_section() const {
   return json_object({{fmt::format("{}s", unit()), json_number(size_)}});
 }
 
+JsonValue FittedCluster::store_section() const {
+  if (has_replica_sets() || size_ >= replicas()) return {};
+  return json_object({{"replication", json_object({{"replicas", json_number(size_)}})}});
+}
+
 std::string FittedCluster::describe_omitted_keys(const FileProfile& facts) const {
   std::vector<std::string> omitted;
   for (const std::vector<std::string>& key : facts.shard_keys) {

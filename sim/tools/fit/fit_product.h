@@ -20,7 +20,7 @@ const DatabaseProduct& fitted_product(const DatabaseProduct* chosen, const Syste
 class FittedCluster {
  public:
   FittedCluster(const DatabaseProduct& product, std::uint32_t size)
-      : product_(&product), size_(size) {}
+      : product_(&product), size_(product.is_unsharded ? 1 : size) {}
 
   const DatabaseProduct& product() const { return *product_; }
   std::uint32_t size() const { return size_; }
@@ -37,6 +37,8 @@ class FittedCluster {
   /// The config's `product`; null for a generic store.
   JsonValue product_setting() const;
   JsonValue cluster_section() const;
+  /// Null unless the nodes are too few for the default replication factor.
+  JsonValue store_section() const;
 
   /// Names the candidate keys that the product can't express, and says why. Empty if none.
   std::string describe_omitted_keys(const FileProfile& facts) const;

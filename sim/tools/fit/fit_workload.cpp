@@ -222,6 +222,7 @@ std::string fitted_config_text(const FileProfile& facts, const SystemKind& syste
        {"warmup", json_string(text_of(choices.whole || ends_with_file ? Duration{0} : run / 10))},
        {"product", cluster.product_setting()},
        {"cluster", cluster.cluster_section()},
+       {"store", cluster.store_section()},
        {std::string{system.name}, own.section},
        {"workload", fitted_workload(facts, system, own, choices, rate)},
        {"sweep", own.sweep}}));
@@ -249,6 +250,7 @@ JsonMembers settings_for_problem(const FileProfile& facts, const SystemKind& sys
        {"mix", measured_operation_mix(facts, system)}});
   return {{"product", cluster.product_setting()},
           {"cluster", choices.has_given_nodes ? cluster.cluster_section() : JsonValue{}},
+          {"store", choices.has_given_nodes ? cluster.store_section() : JsonValue{}},
           {std::string{system.name}, own.section},
           {"workload", workload.members.empty() ? JsonValue{} : workload}};
 }
@@ -451,8 +453,7 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
       .value("Omitted", cluster.describe_omitted_keys(facts));
   doc.value("Rate", fitted.note).value("Mix", describe_assumed_operation_mix(facts, *system));
   for (const std::string& assumption : own.assumptions) doc.value("Assumed", assumption);
-  for (const std::string& warning : own.warnings)
-    doc.blank_line().warning(warning, Verbosity::quiet);
+  for (const std::string& warning : own.warnings) doc.blank_line().warning(warning);
   return doc.append(written_config_summary(choices.config, *system, cluster, "compares designs"))
       .append(write_fitted_problem(choices.config, std::string{system->name},
                                    settings_for_problem(facts, *system, choices)));

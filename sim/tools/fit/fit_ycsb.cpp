@@ -40,6 +40,7 @@ std::string ycsb_config_text(const YcsbWorkload& workload, const SystemKind& sys
                    {"warmup", json_string(text_of(run / 10))},
                    {"product", cluster.product_setting()},
                    {"cluster", cluster.cluster_section()},
+                   {"store", cluster.store_section()},
                    {"workload", json_object(std::move(settings))}}));
 }
 
@@ -94,7 +95,7 @@ Document write_ycsb_config(const std::vector<std::string>& files, const FitChoic
       .blank_line()
       .append(scenario_setup_summary(config, {}))
       .value("Rate", rate_note);
-  for (const std::string& warning : workload.warnings) doc.warning(warning, Verbosity::quiet);
+  for (const std::string& warning : workload.warnings) doc.warning(warning);
   return doc.append(written_config_summary(choices.config, system, cluster, "simulates it"));
 }
 

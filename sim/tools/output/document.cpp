@@ -59,11 +59,18 @@ Document& Document::append(const Document& other) {
 std::vector<std::string> Document::summary_lines(Verbosity level) const {
   std::vector<std::string> lines;
   for (const Block& b : blocks_) {
-    if (b.level > level || b.text.empty()) continue;
-    const std::string label = b.kind == Kind::warning ? "Warning" : b.label;
-    lines.push_back(label.empty() ? b.text : label + ": " + b.text);
+    if (b.level > level || b.text.empty() || b.kind == Kind::warning) continue;
+    lines.push_back(b.label.empty() ? b.text : b.label + ": " + b.text);
   }
   return lines;
+}
+
+std::vector<std::string> Document::warnings() const {
+  std::vector<std::string> all;
+  for (const Block& b : blocks_) {
+    if (b.kind == Kind::warning) all.push_back(b.text);
+  }
+  return all;
 }
 
 std::string Document::Block::terminal_text(const Terminal& t, Verbosity shown,
@@ -77,7 +84,7 @@ std::string Document::Block::terminal_text(const Terminal& t, Verbosity shown,
     case Kind::value:
       return wrap_with_hanging_indent(fmt::format("  {:<{}}  ", label, label_width), text, t);
     case Kind::warning:
-      return wrap_with_hanging_indent(with_text_style(t, Ink::yellow, "Warning: "), text, t);
+      return {};
     case Kind::table:
       if (!is_table_shown_in_format(formats, TableFormat::text)) return {};
       return terminal_table(table, t, 2, shown == Verbosity::verbose);
@@ -88,47 +95,63 @@ std::string Document::Block::terminal_text(const Terminal& t, Verbosity shown,
   }
 }
 
-Document Document::with_key_names(const KeyNames& names) const {
+Document Document::with_key_names(const KeyNames* names) const {
   Document named = *this;
+  if (names == nullptr) return named;
   for (Block& b : named.blocks_) {
-    b.text = names.reveal(b.text);
+    b.text = names->reveal(b.text);
     for (std::vector<TableCell>& row : b.table.rows) {
       for (TableCell& cell : row) {
-        if (auto* text = std::get_if<std::string>(&cell)) *text = names.reveal(*text);
+        if (auto* text = std::get_if<std::string>(&cell)) *text = names->reveal(*text);
       }
     }
     if (b.draw)
-      b.draw = [&names, draw = b.draw](const Terminal& t) { return names.reveal(draw(t)); };
+      b.draw = [names, draw = b.draw](const Terminal& t) { return names->reveal(draw(t)); };
   }
   return named;
 }
 
-std::string Document::terminal_text(const Terminal& terminal, Verbosity level) const {
+std::pair<std::string, std::string> Document::terminal_text(const Terminal& terminal,
+                                                            Verbosity level) const {
   std::string text;
   if (level == Verbosity::quiet) {
     for (const std::string& line : summary_lines()) text += line + "\n";
-    return text;
+    return {"", text};
   }
   std::size_t label_width = 0;
   for (const Block& b : blocks_) {
     if (b.level <= level) label_width = std::max(label_width, display_width(b.label));
   }
+  std::size_t split = std::string::npos;
   for (const Block& b : blocks_) {
     if (b.level > level) continue;
+    if (b.kind == Kind::warning) split = std::min(split, text.size());
     const std::string lines = b.terminal_text(terminal, level, label_width);
     const bool after_gap = text.empty() || text.ends_with("\n\n");
     text += after_gap && lines.starts_with('\n') ? lines.substr(1) : lines;
   }
   if (text.ends_with("\n\n")) text.pop_back();
-  return text;
+  return {text.substr(0, split), text.substr(std::min(split, text.size()))};
+}
+
+void Document::print(const Terminal& terminal, Verbosity level) const {
+  if (terminal.tables != TableFormat::text) {
+    terminal.out << render(terminal, level);
+    return;
+  }
+  const Document named = with_key_names(terminal.key_names);
+  const auto [before, after] = named.terminal_text(terminal, level);
+  terminal.out << before << std::flush;
+  for (const std::string& warning : named.warnings())
+    print_message(terminal, "warning: " + warning);
+  terminal.out << after << std::flush;
 }
 
 std::string Document::render(const Terminal& terminal, Verbosity level) const {
   const TableFormat format = terminal.tables;
   if (format == TableFormat::text) {
-    return terminal.key_names == nullptr
-               ? terminal_text(terminal, level)
-               : with_key_names(*terminal.key_names).terminal_text(terminal, level);
+    const auto [before, after] = with_key_names(terminal.key_names).terminal_text(terminal, level);
+    return before + after;
   }
   std::string text;
   const bool verbose = level == Verbosity::verbose;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/tools/output/data_table.h"
@@ -42,8 +43,9 @@ class Document {
   Document& value(std::string label, std::string text, Verbosity level = Verbosity::normal) {
     return add(Kind::value, level, std::move(text), std::move(label));
   }
-  Document& warning(std::string text, Verbosity level = Verbosity::normal) {
-    return add(Kind::warning, level, std::move(text));
+  /// A warning goes to stderr, at every level.
+  Document& warning(std::string text) {
+    return add(Kind::warning, Verbosity::quiet, std::move(text));
   }
   Document& table(DataTable table, TableIn formats = TableIn::all,
                   Verbosity level = Verbosity::normal);
@@ -54,10 +56,13 @@ class Document {
   Document& blank_line();
   Document& append(const Document& other);
 
-  /// The document in the terminal's format. Markdown, LaTeX and CSV get only the tables, in which
-  /// the placeholders of keys stay.
+  /// The document in the terminal's format, without its warnings. Markdown, LaTeX and CSV get only
+  /// the tables, in which the placeholders of keys stay.
   std::string render(const Terminal& terminal, Verbosity level = Verbosity::normal) const;
-  /// The lines of text up to a level, unwrapped; by default those that --quiet prints.
+  /// Writes render() to stdout. Beside text, the warnings go to stderr, in the place of the first.
+  void print(const Terminal& terminal, Verbosity level = Verbosity::normal) const;
+  std::vector<std::string> warnings() const;
+  /// The other lines of text up to a level, unwrapped; by default those that --quiet prints.
   std::vector<std::string> summary_lines(Verbosity level = Verbosity::quiet) const;
 
  private:
@@ -75,8 +80,11 @@ class Document {
   };
   /// Appends a block; a text block with empty text is skipped.
   Document& add(Kind kind, Verbosity level, std::string text, std::string label = {});
-  Document with_key_names(const KeyNames& names) const;
-  std::string terminal_text(const Terminal& terminal, Verbosity level) const;
+  /// `names` may be null.
+  Document with_key_names(const KeyNames* names) const;
+  /// The text before the first warning, and the rest.
+  std::pair<std::string, std::string> terminal_text(const Terminal& terminal,
+                                                    Verbosity level) const;
 
   std::vector<Block> blocks_;
 };

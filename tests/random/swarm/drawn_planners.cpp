@@ -56,11 +56,12 @@ bool throttle_rebalancing(Plan& p, Draws& d) {
   const std::uint64_t data = is_table ? kBytesOfTableSystem : p.keys * p.value_bytes;
   const std::uint64_t bytes = data * p.replicas / 10 / p.nodes + 1;
   p.set("/store/rebalance/throttle",
-        fmt::format("{}", 1 + bytes * 1'000'000 / p.draw_duration_us(d, 50, 500)));
+        fmt::format(R"("{}B/s")", 1 + bytes * 1'000'000 / p.draw_duration_us(d, 50, 500)));
   p.set("/store/rebalance/chunk", fmt::format("{}", d.spread(1024, 8192)));
   if (d.chance(40)) {
     p.set("/store/rebalance/receive_throttle",
-          fmt::format("{}", 1 + bytes * p.nodes * 1'000'000 / p.draw_duration_us(d, 50, 500)));
+          fmt::format(R"("{}B/s")",
+                      1 + bytes * p.nodes * 1'000'000 / p.draw_duration_us(d, 50, 500)));
   }
   return true;
 }

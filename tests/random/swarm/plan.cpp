@@ -13,8 +13,8 @@ Plan::Plan(std::uint64_t run_seed, std::uint64_t operations)
   nodes = static_cast<std::uint32_t>(d.between(3, 12));
   member_intervals_.resize(nodes);
   const std::uint64_t servers = d.between(1, 2);
-  replicas = static_cast<std::uint32_t>(d.between(1, 5));
-  const std::uint64_t max_quorum = std::min(nodes, replicas);
+  replicas = std::min(nodes, static_cast<std::uint32_t>(d.between(1, 5)));
+  const std::uint64_t max_quorum = replicas;
   std::uint64_t read = d.between(1, max_quorum);
   std::uint64_t write = d.between(1, max_quorum);
   // Make quorums overlap in most runs, since the audit can then check more.

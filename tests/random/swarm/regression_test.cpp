@@ -48,7 +48,7 @@ INSTANTIATE_TEST_SUITE_P(
           "cluster": { "nodes": 11, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2, "spread": "node", "scheme": "primary_backup" },
                      "placement": { "strategy": "dx" },
-                     "rebalance": { "throttle": 25931, "replace_after": "1222us" } },
+                     "rebalance": { "throttle": "25931B/s", "replace_after": "1222us" } },
           "workload": { "keys": { "count": 1876 }, "value_size": 9 },
           "events": [ { "at": "1us", "add_nodes": 2 }, { "remove": [0] },
                       { "at": "33587us", "crash": [8], "for": "2406us" },

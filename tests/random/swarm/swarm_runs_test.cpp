@@ -233,7 +233,7 @@ TEST(Ranges, AuditChecksEveryDeclaredMetricValueRange) {
 }
 
 // With W = 1 and 20% message loss, many writes reach only one of the two nodes. Then one node
-// leaves, and no other node takes over its data.
+// leaves, and no other node takes over its data. Only a stored sweep may have so few nodes.
 constexpr const char* kLosing = R"({
   "name": "loses", "duration": "2s",
   "cluster": { "nodes": 2, "network": { "loss": 0.2 } },
@@ -244,11 +244,11 @@ constexpr const char* kLosing = R"({
 })";
 
 TEST(Audit, FindsAcknowledgedWriteLossThatTheResultAlsoReports) {
-  const CheckedRun run = checked_run(kLosing, "loses", false, built_in());
+  const CheckedRun run = checked_run(kLosing, "summary.json", false, built_in());
   EXPECT_EQ(run.violation.invariant, "durable") << run.violation.text;
   EXPECT_NE(run.violation.text.find(" 0 of its 1 nodes have it"), std::string::npos)
       << run.violation.text;
-  const ConfigFile file = config_from_text(kLosing, "loses", {}, built_in());
+  const ConfigFile file = config_from_text(kLosing, "summary.json", {}, built_in());
   const Numbers metrics = parse_numeric_metrics(run_scenario(file.scenario(0)).metrics);
   EXPECT_GT(metrics.at("/metrics/replication/acknowledged_writes_lost"), 0);
 }

@@ -483,7 +483,7 @@ constexpr std::array kVocabulary{
             [](Plan& p, Draws& d) {
               const std::uint64_t data = p.keys * p.value_bytes * p.replicas / p.nodes;
               p.set("/cluster/node/memory",
-                    fmt::format("{}", 2 * p.value_bytes + data / d.spread(1, 64)));
+                    fmt::format(R"("{}B")", 2 * p.value_bytes + data / d.spread(1, 64)));
               p.set("/cluster/node/disk", fmt::format("{{ \"read\": \"{}us\", \"places\": {} }}",
                                                       d.spread(10, 1000), d.spread(1, 32)));
               return true;

@@ -117,7 +117,7 @@ const std::vector<ProductEvents> kProductEvents{
      .refill = {5 + kDataMb / 6 / 25, "restarts empty"},
      .outage_omission = "agree that a node has failed"},
     {.product = "postgresql",
-     .settings = {"store.replication.replicas=3"},
+     .settings = {"store.replication.replicas=3", "cluster.nodes=3"},
      .nodes_per_shard = 3,
      .failover_s = {30, 30.3},
      .share_led_by_one_node = 1,

@@ -22,7 +22,8 @@ constexpr const char* kFourNodes = R"({ "product": "cassandra", "duration": "200
 
 /// The output of a command, without the line breaks and indentation of word wrapping.
 std::string unwrapped_output(std::vector<std::string> arguments) {
-  std::istringstream words{say(std::move(arguments)).out};
+  const Spoken said = say(std::move(arguments));
+  std::istringstream words{said.out + said.err};
   std::string text;
   for (std::string word; words >> word;) text += word + " ";
   return text;

@@ -67,6 +67,12 @@ TEST(FitProduct, PinsTheLargestTenantToWholeReplicaSets) {
   EXPECT_EQ(fitted_json()["sweep"]["list"][2]["/table/pin"]["nodes"], 2 * 3);
 }
 
+TEST(FitProduct, ClusterOfFewNodesGetsAsManyReplicas) {
+  const InFreshFolder folder{"fit_few_nodes"};
+  fit_text(skewed_room_log(), {"--product", "cassandra", "--nodes", "2", "--rate", "100/s"});
+  EXPECT_EQ(fitted_json()["store"]["replication"]["replicas"], 2);
+}
+
 TEST(FitProduct, OmitsTheKeysThatTheProductCannotExpress) {
   const InFreshFolder folder{"fit_product_keys"};
   for (const DatabaseProduct& product : database_products()) {
