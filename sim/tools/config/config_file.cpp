@@ -79,7 +79,7 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
   const JsonValue* nodes = value_at(config, "/cluster/nodes");
   if (nodes != nullptr && scenario.cluster.product->is_unsharded &&
       parse_count(*nodes).value != scenario.cluster.nodes) {
-    // Trying the product on a config for several nodes is deliberate.
+    // An option or an extending file may choose this product to compare a cluster with one server.
     const JsonValue* product = config.find("product");
     const bool is_tried = product != nullptr && is_written_after(*product, *nodes);
     report.without_effect.push_back(with_source_location(

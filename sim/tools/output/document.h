@@ -62,7 +62,7 @@ class Document {
   /// Writes render() to stdout. Beside text, the warnings go to stderr, in the place of the first.
   void print(const Terminal& terminal, Verbosity level = Verbosity::normal) const;
   std::vector<std::string> warnings() const;
-  /// The other lines of text up to a level, unwrapped; by default those that --quiet prints.
+  /// The unwrapped text up to a level, without warnings; by default what --quiet prints.
   std::vector<std::string> summary_lines(Verbosity level = Verbosity::quiet) const;
 
  private:

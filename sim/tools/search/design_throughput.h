@@ -44,7 +44,7 @@ enum class ThroughputNeed : std::uint8_t {
 };
 ThroughputNeed throughput_need_of(const ConfigFile& config);
 
-/// Whether runs need more than their own estimates.
+/// Whether max throughput needs runs of its own, beyond each run's estimate from its utilization.
 inline bool needs_measurement(ThroughputNeed need) { return need > ThroughputNeed::none; }
 
 /// Whether the point's max throughput takes a longer search than the need is worth.

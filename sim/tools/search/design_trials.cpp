@@ -234,7 +234,7 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
                       .early_failure = &early},
                      effort.measures_overload),
              point.rate);
-  // The burst of a rate limit hides its rejections from a trial.
+  // A rate limit's burst allowance can outlast a trial, which then sees no throttled request.
   const ResourceDescription& limit = description_of(ResourceKind::key_rate);
   if (outcome.passes() && (*outcome.metrics)[limit.utilization] > 1 &&
       !is_waived(DesignCheck::errors) &&

@@ -29,7 +29,7 @@ const Counts kExceptions{
     {"sim/tools/search/max_rate.cpp", 1},
     {"sim/tools/search/searched_design.cpp", 2},
     {"sim/tools/search/searched_design.h", 1},
-    // The estimates of a command's time follow those lengths.
+    // A command's predicted time depends on how long its runs are.
     {"sim/tools/sweep/command_cost.cpp", 4},
     {"sim/tools/sweep/search_cost.cpp", 1},
     // The defaults of products and of `advise`, and those that a command names.

@@ -185,7 +185,7 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
     searches.emplace_back([&] { search.try_batches(batch, challenges, point); });
   for (std::size_t i = 0; i < challenges.size(); ++i)
     searches.emplace_back([&, i] { highest[i] = search.highest_strength(challenges[i]); });
-  // A search that fails leaves its part of the answer empty.
+  // If a search throws, the scorecard omits its value and still reports the others.
   Runner{{.jobs = jobs}}.run(searches.size(), [&](std::size_t i, const RunOptions& /*options*/) {
     searches[i]();
     return RunRecord{.status = RunStatus::ok};
