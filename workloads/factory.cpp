@@ -212,9 +212,6 @@ void BuiltInWorkloadFactory::add_time_scales(TimeScales& scales) const {
 void BuiltInWorkloadFactory::describe_history(Fields& settings,
                                               std::span<const Operation> operations) {
   GeneratedConfig::History& history = config_.history;
-  settings.field("follows_skew", history.follows_skew,
-                 "Each key stores records in proportion to its share of the normal load, spread by "
-                 "its salts or splits.");
   settings.field("size", history.size,
                  "Their size without replicas and indexes; /workload/data_size sets it. 0: it "
                  "follows from the system's retention.");

@@ -53,14 +53,11 @@ WorkloadHistory history_of_config(const GeneratedConfig& config, const WorkloadI
       config.history.normal != nullptr ? *config.history.normal : config;
   WorkloadHistory history{.per_s = Mix{normal.mix, input.operations}.operation_shares(),
                           .size = config.history.size,
-                          .follows_skew = config.history.follows_skew};
+                          .follows_skew = true};
   const bool is_closed = normal.arrivals.process == ArrivalProcess::closed_loop;
-  const double rate = is_closed ? 0
-                      : history.follows_skew
-                          ? lasting_rate_of(normal.arrivals).per_second
-                          : mean_rate(normal.arrivals, input.duration).per_second;
+  const double rate = is_closed ? 0 : lasting_rate_of(normal.arrivals).per_second;
   for (double& per_s : history.per_s) per_s *= rate;
-  if (history.follows_skew && has_lasting_skew(normal.keys))
+  if (has_lasting_skew(normal.keys))
     history.popularity =
         &normal == &config ? own_popularity : make_key_draw(normal.keys, input.seed)->popularity();
   return history;

@@ -33,7 +33,6 @@ struct GeneratedConfig {
   std::uint32_t multi_keys{24};
   std::vector<ExtraConfig> extra{};
   struct History {
-    bool follows_skew{};
     Bytes size{};
     std::shared_ptr<const GeneratedConfig>
         normal{};  ///< null unless a challenge has changed the load

@@ -110,6 +110,7 @@ void TraceReplay::resolve_speed_and_start() {
     trace.speed *=
         trace.peak_rate.per_second * static_cast<double>(peak.length_ns) * 1e-9 / peak.rows;
   }
+  if (replayed_duration_ns() > summary_.last_ns - summary_.first_ns) trace.from = TraceFrom::start;
   from_ns_ = round_down_to_timestamp_resolution(
       trace.from == TraceFrom::busiest
           ? summary_.rate.busiest_interval_start_ns(replayed_duration_ns())

@@ -73,8 +73,11 @@ void TraceConfig::describe(Fields& settings) {
       "Scales the replay speed so that the trace's busiest hour has this request rate (a shorter "
       "interval for traces under five hours); `speed` multiplies it. 0: use `speed` alone.",
       {Rate{0}, Rate{1e12}});
-  settings.choice("from", from, kFrom, "Where in the trace the run begins.");
+  settings.choice(
+      "from", from, kFrom,
+      "Where a run that is shorter than the trace begins. With ./loop, the default is \"start\".");
   settings.field("loop", loop, "Restart the trace when it ends; time keeps advancing.");
+  if (loop && settings.sets("loop") && !settings.sets("from")) from = TraceFrom::start;
   settings.field(
       "repeat_after", repeat_after,
       "Replay only this much of the run from the trace, then repeat that part. With \"from\": "

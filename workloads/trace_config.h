@@ -55,7 +55,7 @@ struct TraceConfig {
   EqualTimes equal_times{EqualTimes::spread};
   double speed{1};
   Rate peak_rate{0};  ///< target rate in the trace's busiest interval; 0: use `speed` alone
-  TraceFrom from{TraceFrom::start};
+  TraceFrom from{TraceFrom::busiest};
   bool loop{false};
   BadRows bad_rows{BadRows::error};
   Duration repeat_after{};  ///< simulated time after which the replay restarts; 0: never

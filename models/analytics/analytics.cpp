@@ -85,11 +85,13 @@ const SystemKind analytics{
 })",
     .has_settings = true,
     .describe_metrics = [](MetricSink& sink) { describe_analytics_metrics(EventCounts{}, sink); },
-    .tables = {
-        .keys = "client tenant site host visitor session user",
-        .about = "event page url path referrer click pageview",
-        .compare =
-            R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"}};
+    .tables =
+        {.keys = "client tenant site host visitor session user",
+         .about = "event page url path referrer click pageview",
+         .compare =
+             R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"},
+    // An unbatched event is a whole request.
+    .costs = {.append = 200us}};
 
 std::span<const Operation> Analytics::operations_for(const AnalyticsConfig& config) {
   static const std::vector<Operation> batched = with_batched_writes(kAnalyticsOperations);

@@ -9,6 +9,7 @@
 
 #include "models/analytics/analytics_service.h"
 #include "models/analytics/distinct_users.h"
+#include "models/analytics/stored_log.h"
 #include "models/store/config/store_guarantees.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
@@ -49,6 +50,10 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
   }
   std::vector<DeclaredTable> declared_tables() const override {
     return {{kEventsTable, TableUse::log}, {kDashboardsTable}};
+  }
+  std::optional<PartitionKeyExtremes> partition_key_extremes(
+      const Workload& workload) const override {
+    return extremes_of_log(workload, config_, store_.mitigations);
   }
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.set_cluster(cluster);

@@ -6,6 +6,24 @@
 
 namespace shardsim {
 
+namespace {
+
+/// The events from before the run; nullopt without a retention and a stated size.
+std::optional<double> earlier_event_count(const Workload& workload, const AnalyticsConfig& config,
+                                          const RecordHistory& history) {
+  // RecordHistory counts writes, or divides a stated size by that of an uncompressed event.
+  const std::optional<double> count = history.record_count(config.retention);
+  if (!count) return {};
+  const Bytes size = workload.mean_value_size();
+  const auto stored = static_cast<double>(config.stored_size(size).count);
+  constexpr double kMaxBytes = 1e18;
+  return std::min(kMaxBytes / stored,
+                  *count * (history.has_stated_size() ? static_cast<double>(size.count) / stored
+                                                      : config.write_batch));
+}
+
+}  // namespace
+
 StoredLog::StoredLog(const SystemInput& input, const AnalyticsConfig& config,
                      const LogPartitions& log, const MitigationsConfig& mitigations)
     : workload_(input.workload),
@@ -48,16 +66,19 @@ void StoredLog::assign_history() {
   }
 }
 
-std::optional<double> StoredLog::earlier_event_count() const {
-  // RecordHistory counts writes, or divides a stated size by that of an uncompressed event.
-  const std::optional<double> count = history_.record_count(config_.retention);
-  if (!count) return {};
-  const Bytes size = workload_.mean_value_size();
-  const auto stored = static_cast<double>(config_.stored_size(size).count);
-  constexpr double kMaxBytes = 1e18;
-  return std::min(kMaxBytes / stored,
-                  *count * (history_.has_stated_size() ? static_cast<double>(size.count) / stored
-                                                       : config_.write_batch));
+PartitionKeyExtremes extremes_of_log(const Workload& workload, const AnalyticsConfig& config,
+                                     const MitigationsConfig& mitigations) {
+  const RecordHistory history{workload, mitigations};
+  const double bytes = earlier_event_count(workload, config, history).value_or(0) *
+                       static_cast<double>(config.stored_size(workload.mean_value_size()).count);
+  double share = 1.0 / config.partitions;
+  if (config.partition_by == EventsBy::client) {
+    share = history.largest_share(0) / config.salts;
+  } else if (config.is_partitioned_by_time() && config.retention) {
+    share = std::min(seconds(config.bucket) / seconds(*config.retention), 1.0) / config.salts *
+            (config.partition_by == EventsBy::time ? 1 : history.largest_share(0));
+  }
+  return {.largest_bytes = bytes * share, .table_bytes = bytes};
 }
 
 void StoredLog::update_partition_sizes() const {
@@ -67,7 +88,8 @@ void StoredLog::update_partition_sizes() const {
   const auto appended =
       static_cast<double>(std::accumulate(appended_.begin(), appended_.end(), std::uint64_t{0}));
   // Closed-loop clients have no rate until they run, and so no history.
-  double history = earlier_event_count().value_or(config_.retention ? 0 : workload_.key_count());
+  double history = earlier_event_count(workload_, config_, history_)
+                       .value_or(config_.retention ? 0 : workload_.key_count());
   double kept = 1;  // the share of the appended events that has not expired
   if (config_.retention) {
     const double retention_s = seconds(*config_.retention);

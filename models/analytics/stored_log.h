@@ -6,6 +6,7 @@
 
 #include "models/analytics/analytics_config.h"
 #include "models/analytics/event_partitioner.h"
+#include "models/store/config/limits_config.h"
 #include "models/store/records/keys.h"
 #include "models/store/records/record_history.h"
 #include "sim/cluster/cluster.h"
@@ -19,7 +20,7 @@ namespace shardsim {
 ///
 /// Without a retention or a stated size, the log starts with one event per client. The older events
 /// are divided evenly if the log is partitioned by time. Otherwise they are divided as those of the
-/// normal load if the history follows its skew, and else as the run's own.
+/// normal load or, for a trace, as the run's own.
 class StoredLog final : public Keys {
  public:
   StoredLog(const SystemInput& input, const AnalyticsConfig& config, const LogPartitions& log,
@@ -44,8 +45,6 @@ class StoredLog final : public Keys {
   }
 
  private:
-  /// The events from before the run; nullopt without a retention and a stated size.
-  std::optional<double> earlier_event_count() const;
   /// Recomputes ends_ if events were appended or time has passed.
   void update_partition_sizes() const;
   /// Sets assigned_ from a sample of the history, which a partitioner of its own divides.
@@ -63,5 +62,10 @@ class StoredLog final : public Keys {
   mutable Time updated_at_{};
   mutable bool is_outdated_{true};
 };
+
+/// The sizes of the log at the start. Where no key keeps events together, as with D-Choices, the
+/// largest partition is taken to have an even share.
+PartitionKeyExtremes extremes_of_log(const Workload& workload, const AnalyticsConfig& config,
+                                     const MitigationsConfig& mitigations);
 
 }  // namespace shardsim

@@ -74,7 +74,7 @@ const SystemKind feed{
   "name": "my_feed",
   "system": "feed",
   "duration": "10s",
-  "cluster": { "nodes": 24, "node": { "service": { "put": "1us", "coordinate": "8us" } } },
+  "cluster": { "nodes": 24 },
   "store": { "placement": { "strategy": "modulo" } },
   "feed": { "fan_out": "hybrid", "threshold": "10k", "cache": "1s" },
   "workload": { "arrivals": { "rate": "5k/s" }, "value_size": "300B",
@@ -86,6 +86,7 @@ const SystemKind feed{
     .tables = {.keys = "author user",
                .about = "tweet post follower followee timeline like",
                .compare = R"({ "/feed/partition_by": ["user", "tweet", "time"] })"},
+    .database = "redis",
     // Users with f followers post in proportion to f^0.3.
     .key_exponent = 0.24,
     .fit = &fit_feed};

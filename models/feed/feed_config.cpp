@@ -35,11 +35,10 @@ void FeedConfig::describe(Fields& settings) {
       "Fraction of users, the most active first, who have a materialized home timeline. The "
       "others use fan-out on read.",
       {0, 1, true});
-  settings.field(
-      "batch", batch,
-      "Maximum timelines of one partition per fan-out message. Twitter used 4,000; 1: one "
-      "message per follower.",
-      {1, UINT16_MAX});
+  settings.field("batch", batch,
+                 "Maximum timelines per fan-out message to a node. Twitter used 4,000; 1: one "
+                 "message per follower.",
+                 {1, UINT16_MAX});
   settings.field(
       "cache", cache,
       "TTL of each node's cache of tweets and latest user pages (8,192 entries). With a cache, "

@@ -40,7 +40,6 @@ void FeedCounts::Lags::advance(const Delivery& delivery, std::uint64_t reached,
 }
 
 void FeedCounts::record_delivery(Delivery& delivery, std::uint64_t timelines, Time now) {
-  ++messages_;
   deliveries_ += timelines;
   backlog_ -= timelines;
   lags_.advance(delivery, delivery.reached + timelines, [now](std::uint64_t) { return now; });
@@ -86,7 +85,7 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
   sink.integer("deliveries", deliveries_, "Timeline writes caused by fan-out.");
   sink.called("the number of timeline writes");
   sink.more_is_better();
-  sink.integer("messages", messages_, "Fan-out messages, each to one partition.");
+  sink.integer("messages", messages_, "Fan-out messages, each to one node, without retries.");
   sink.called("the number of fan-out messages");
   sink.integer("backlog", backlog_, "Timeline writes still pending at the end of the run.");
   sink.called("the undelivered fan-out");

@@ -36,6 +36,7 @@ class FeedCounts {
     watched_follows_ = static_cast<double>(follows);
   }
   void record_dropped_deliveries(std::uint64_t timelines) { dropped_ += timelines; }
+  void record_messages(std::uint64_t count) { messages_ += count; }
   void record_page_read(bool is_stale) {
     stale_pages_ += is_stale ? 1 : 0;
     ++pages_;

@@ -41,7 +41,11 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                         public DeclaredTimeScales,
                         public DeclaredSettingTraits {
  public:
-  using ModelByRows::ModelByRows;
+  explicit FeedModel(const SystemContext& context) : ModelByRows(context) {
+    // A timeline that lacks the newest post does no harm, so one replica answers.
+    store_.replication.read_quorum = 1;
+    store_.replication.read_from = ReadFrom::quorum;
+  }
 
   bool may_cache_reads() const override { return has_cache_tier(store_) || has_node_caches(); }
   bool has_node_caches() const override { return config_.cache > Duration{0}; }

@@ -110,7 +110,7 @@ Key Feed::last_tweet_key(const Request& request) const {
   return layout_.tweet_key(user, layout_.recent_tweet_id(user, 0), request.intended_start);
 }
 
-// Writes and fan-out.
+// Writes.
 
 Task<Reply> Feed::post_tweet(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
@@ -134,60 +134,6 @@ Task<Reply> Feed::post_tweet(CoordinatedRequest coordinated) {
       graph_.followers_among(author, rule_.user_number_limit_for_push_delivery(author));
   if (readers > 0) fan_out_post(*coordinated.attempt, number, readers);
   co_return written;
-}
-
-Process Feed::fan_out_post(Attempt attempt, std::uint64_t post_number,
-                           std::uint64_t follower_count) {
-  // Yield, so that the author gets the reply before the fan-out starts.
-  co_await simulation().until(simulation().now());
-  const std::uint64_t author = FeedStream::user_number_of(attempt.request);
-  PostToDeliver post{
-      .attempt = make_background_attempt(attempt),
-      .tweet = {&tweets_, new_tweet_key(attempt.request)},
-      .delivery = {.posted = simulation().now(), .watched = author == watched_},
-      .remaining = audience_.followers_by_partition(author, follower_count, post_number)};
-  std::size_t streams = 0;
-  for (const AudiencePart& part : post.remaining) {
-    streams += (part.followers - 1) / config_.batch + 1;
-    post.delivery.followers += part.followers;
-  }
-  counts_.record_dropped_deliveries(follower_count - post.delivery.followers);
-  if (streams == 0) co_return;  // the `most_followed` cap dropped every follower
-  report_activity_begin(simulation(), Activity::fan_out, &post, post.delivery.followers);
-  counts_.record_fan_out_start(post.delivery);
-  post.is_interleaved = streams > kMaxInFlightPerPost;
-  streams = std::min(streams, kMaxInFlightPerPost);
-  Join<char> all{simulation(), streams};
-  for (std::size_t i = 0; i < streams; ++i) run_fan_out_worker(&post, all.branch());
-  co_await all.first();
-  SHARDSIM_CHECK(post.delivery.reached == post.delivery.followers,
-                 "each follower gets a post once");
-  audience_.return_buffer_to_pool(std::move(post.remaining));
-  std::uint64_t& delivered = newest_.add(users_.key_of_user(author)).delivered;
-  delivered = std::max(delivered, post_number);
-  invalidate_pages(timelines_, key_of_posts(author, Posts::delivered), attempt.request);
-}
-
-Process Feed::run_fan_out_worker(PostToDeliver* post, Join<char>::Branch done) {
-  while (!post->remaining.empty()) {
-    if (post->is_interleaved) {
-      // Adjacent partitions often share a node, so in their order all streams would wait for it.
-      const std::uint64_t bits = mix64(post->attempt.request.id.value, ++post->messages_sent);
-      std::swap(post->remaining[uniform_int_below(bits, post->remaining.size())],
-                post->remaining.back());
-    }
-    AudiencePart& to = post->remaining.back();
-    const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
-    const Write write{&timelines_, to.key, config_.size_of_timeline(static_cast<double>(n)),
-                      static_cast<std::uint16_t>(n)};
-    to.followers -= n;
-    if (to.followers == 0) post->remaining.pop_back();
-    audience_.prefetch_placement_of_last_follower_groups(post->remaining);
-    co_await put_with_retries(&post->attempt, write, kRetryDelay, &post->tweet);
-    report_activity_end(simulation(), Activity::fan_out, post, n);
-    counts_.record_delivery(post->delivery, n, simulation().now());
-  }
-  done.answer(0);
 }
 
 Feed::Newest Feed::newest_posts_of(std::uint64_t author) const {

@@ -85,17 +85,23 @@ class Feed final : public ServiceByRows<Feed> {
     Delivery delivery{};
     /// Follower groups that still await their fan-out message.
     std::vector<AudiencePart> remaining{};
-    bool is_interleaved{};  ///< whether the messages are too many to be sent at once
-    std::uint64_t messages_sent{};
+    std::uint64_t entries_per_round{};  ///< about one full batch for each node
+    std::uint64_t writes_taken{};
+    std::optional<Join<char>::Branch> delivered{};  ///< answered when all followers have the post
   };
 
   /// Pushes a post to the home timelines of its author's first `follower_count` followers. The
   /// tweet's replicas send the messages.
   Process fan_out_post(Attempt attempt, std::uint64_t post_number, std::uint64_t follower_count);
 
-  /// One of a post's parallel delivery streams, with one message in flight at a time. The random
-  /// draws repeat after 32,000 messages per post.
+  /// One of a post's parallel delivery streams. In each round it sends one message per node, and
+  /// waits for them. The random draws repeat after 32,000 writes per post.
   Process run_fan_out_worker(PostToDeliver* post, Join<char>::Branch done);
+  /// Moves the next round's entries from the post to round_writes_.
+  void take_writes_of_round(PostToDeliver& post);
+  /// Writes the entries of one partition within the open batch, and retries them on their own.
+  Process write_timelines(PostToDeliver* post, NodeId sender, Write write,
+                          Join<char>::Branch round);
 
   /// The sequence numbers of an author's newest stored and newest fully delivered post.
   struct Newest {
@@ -146,9 +152,9 @@ class Feed final : public ServiceByRows<Feed> {
 
   /// Sentinel tweet id that means the author's latest page.
   static constexpr std::uint64_t kLastPage = 0;
-  /// Limit on concurrent fan-out messages per post. Without it, a post to millions of followers
-  /// would starve all other posts.
-  static constexpr std::size_t kMaxInFlightPerPost = 256;
+  /// Limit on the full batches of one post that are in flight. Without it, a post to millions of
+  /// followers would starve all other posts.
+  static constexpr std::uint64_t kMaxBatchesInFlight = 256;
   static constexpr Duration kRetryDelay = 10ms;
 
   const FeedConfig& config_;
@@ -167,6 +173,7 @@ class Feed final : public ServiceByRows<Feed> {
   FeedCounts counts_;
   std::optional<std::uint64_t> followees_reader_;
   std::vector<std::uint64_t> followees_;
+  std::vector<Write> round_writes_;
   // Scratch buffers of fetch_tweets(), reused so that requests do not allocate.
   std::vector<Tweets> wanted_;
   std::vector<std::pair<std::uint64_t, std::uint64_t>> fetch_order_;  ///< partition key and rows

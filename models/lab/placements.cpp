@@ -452,6 +452,7 @@ class PlacementComparisonStudy final : public Study {
     input.replicas = parameters_.replicas;
     input.spread = parameters_.spread;
     input.seed = seed;
+    input.initial.shards = static_cast<std::uint32_t>(input.membership.members.size());
     return input;
   }
   std::string shard_list_path() const { return resolve_data_file_path(folder_, shard_list_); }

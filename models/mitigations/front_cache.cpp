@@ -28,7 +28,7 @@ struct FrontCacheSettings {
   CachedKeys keys{CachedKeys::all};
   HotConfig hot{};
   Invalidation invalidation{Invalidation::write};
-  bool warm{};
+  bool warm{true};
   Filling filling{Filling::read_through};
 
   void set_cluster_size(std::uint32_t nodes) { hot.set_cluster_size(nodes); }
@@ -53,7 +53,8 @@ void FrontCacheSettings::describe(Fields& settings) {
   settings.field("hot", hot, "Hot-key detection.");
   settings.choice("invalidation", invalidation, kInvalidation, "What ends an entry's life.");
   settings.field("warm", warm,
-                 "Start with the entries that the workload's mean rate keeps in the cache.");
+                 "Start with the entries that the workload's mean rate keeps in the cache. A trace "
+                 "has no earlier requests, so its caches start empty.");
   settings.choice("filling", filling, kFilling, "Who fills the cache after a miss.");
   if (keys == CachedKeys::all) settings.without_effect("hot", "every key is cached (./keys)");
   if (keys == CachedKeys::hot) settings.without_effect("warm", "no key is hot yet (./keys)");

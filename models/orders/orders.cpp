@@ -101,7 +101,8 @@ const SystemKind orders{
                .about = "order cart invoice purchase checkout shop lineitem shipping",
                .compare = R"({ "/orders/partition_by": ["customer", "order", "time"] })"},
     .database = "postgresql",
-    .fit = &fit_orders};
+    .fit = &fit_orders,
+    .costs = {.statements_per_write = 3}};
 
 Orders::Orders(const StoreConfig& store, const OrdersConfig& config, const SystemInput& input)
     : ServiceByRows(input, store, orders.operations),

@@ -4,6 +4,7 @@
 
 #include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
+#include "models/placement/partition_count.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
 #include "models/placement/rendezvous_hash.h"
@@ -15,15 +16,9 @@ namespace shardsim::placement {
 namespace {
 
 struct DirectoryParameters {
-  std::uint32_t partitions{4096};
+  PartitionCount partitions{};
 
-  void describe(Fields& settings) {
-    settings.field(
-        "partitions", partitions,
-        "Number of equal hash ranges, independent of cluster size; nodes beyond this count get "
-        "no primary replicas.",
-        {1, 1u << 24});
-  }
+  void describe(Fields& settings) { partitions.describe(settings, "equal hash ranges"); }
 };
 
 /// An explicit map from partitions to nodes, as masters and metadata services keep it.
@@ -37,16 +32,16 @@ struct DirectoryParameters {
 class DirectoryPlacement final : public EqualPartitions {
  public:
   static PlacementSize size(const DirectoryParameters& params, const PlacementInput& input) {
-    return estimate_size(params.partitions, input);
+    return estimate_size(params.partitions.of(input.initial), input);
   }
   DirectoryPlacement(const DirectoryParameters& params, const PlacementInput& input)
-      : EqualPartitions(params.partitions) {
+      : EqualPartitions(params.partitions.of(input.initial)) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
     const auto* previous = dynamic_cast<const DirectoryPlacement*>(input.previous);
-    const auto owners =
-        reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
+    const auto owners = reassign_ranges(params.partitions.of(input.initial), previous, members,
+                                        rendezvous_hash, input.seed);
     const PreviousReplicas before{previous, members};
     assign_partition_replicas(members, rule, [&](std::uint32_t partition) {
       return before.keep(partition, choose_range_replicas(owners[partition], partition, rule,

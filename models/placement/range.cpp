@@ -7,6 +7,7 @@
 
 #include "models/placement/chosen_hash.h"
 #include "models/placement/interval_table.h"
+#include "models/placement/partition_count.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
 #include "models/placement/rendezvous_hash.h"
@@ -20,17 +21,13 @@ namespace {
 
 struct RangeParameters {
   static constexpr std::uint32_t kMaxRanges = 1u << 24;
-  std::uint32_t partitions{4096};
+  PartitionCount partitions{};
   Bytes partition_size{};
   std::uint32_t load_splits_per_core{};
 
   static KeyHash key_hash() { return {kNoKeyHash, &xxhash_of_name}; }
   void describe(Fields& settings) {
-    settings.field(
-        "partitions", partitions,
-        "Number of key ranges, independent of cluster size; nodes beyond this count get no "
-        "primary replicas.",
-        {1, kMaxRanges});
+    partitions.describe(settings, "key ranges");
     settings.field("partition_size", partition_size,
                    "Replaces `partitions`: the initial data is cut into ranges of at most this "
                    "size, equally many for each shard. 0: off.");
@@ -51,7 +48,7 @@ struct RangeParameters {
   }
   /// The number of ranges with equally many keys.
   std::uint64_t range_count(const InitialTable& table) const {
-    double count = partitions;
+    double count = partitions.of(table);
     if (partition_size.count > 0 && table.bytes > 0) {
       const double per_shard = table.bytes / table.shards;
       count = table.shards * std::ceil(per_shard / static_cast<double>(partition_size.count));

@@ -9,6 +9,7 @@
 #include "models/placement/allocated_tokens.h"
 #include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
+#include "models/placement/partition_count.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
 #include "models/placement/rendezvous_hash.h"
@@ -80,7 +81,7 @@ enum class Tokens : std::uint8_t { random, random_equal_partitions, equal_partit
 struct RingParameters {
   Tokens tokens{Tokens::random};
   std::uint32_t virtual_nodes{128};
-  std::uint32_t partitions{4096};
+  PartitionCount partitions{};
 
   bool arcs_are_partitions() const {
     return tokens == Tokens::random || tokens == Tokens::allocated;
@@ -101,8 +102,7 @@ void RingParameters::describe(Fields& settings) {
       "virtual_nodes", virtual_nodes,
       "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
       {1, 65536});
-  settings.field("partitions", partitions,
-                 "Number of equal hash ranges, independent of cluster size.", {1, 1u << 24});
+  partitions.describe(settings, "equal hash ranges");
   if (arcs_are_partitions()) {
     settings.without_effect("partitions", "the arcs between tokens are the partitions (./tokens)");
   }
@@ -138,9 +138,9 @@ class RingFactory final : public PlacementFactory {
     const RingParameters& p = parameters_;
     switch (p.tokens) {
       case Tokens::random_equal_partitions:
-        return ring_of_random_tokens(p.virtual_nodes, p.partitions, input);
+        return ring_of_random_tokens(p.virtual_nodes, p.partitions.of(input.initial), input);
       case Tokens::equal_partitions:
-        return ring_of_equal_shares(p.partitions, input);
+        return ring_of_equal_shares(p.partitions.of(input.initial), input);
       case Tokens::allocated:
         return ring_of_allocated_tokens(p.virtual_nodes, input);
       case Tokens::random:
@@ -154,7 +154,7 @@ class RingFactory final : public PlacementFactory {
   }
   std::optional<PlacementSize> size(const PlacementInput& input) const override {
     if (parameters_.arcs_are_partitions()) return {};
-    return EqualPartitions::estimate_size(parameters_.partitions, input);
+    return EqualPartitions::estimate_size(parameters_.partitions.of(input.initial), input);
   }
   static std::unique_ptr<PlacementFactory> make() { return std::make_unique<RingFactory>(); }
 

@@ -28,7 +28,7 @@ using ShowRequest =
     std::function<void(const Request& request, Duration age, PrefillCounts& counts)>;
 
 /// Shows the caches ever older requests, until these add hardly any entries. Returns false if it
-/// gives up before. Throws UsageError if `required_requests` would take too long.
+/// gives up before. It does so early if `required_requests` would take too long.
 bool show_earlier_requests(Workload& workload, Rate rate, Duration max_age,
                            double required_requests, const ShowRequest& show);
 

@@ -26,7 +26,7 @@ void NodeFetchCache::report(SystemReport& report) const {
 
 void NodeFetchCache::warm_up(Service& service, const IdsOfRequest& append_ids) {
   const SystemInput& input = service.input_;
-  if (!is_enabled() || !service.config_.warm_node_caches || !has_earlier_requests(input)) return;
+  if (!is_enabled() || !has_earlier_requests(input)) return;
   NodeViews idle_nodes;
   idle_nodes.keeps_latencies = service.watches_latencies();
   const auto coordinator_of = [&](const Request& request) {

@@ -42,7 +42,7 @@ class NodeFetchCache {
 
   /// Appends the ids that a request looks up.
   using IdsOfRequest = std::function<void(const Request&, std::vector<std::uint64_t>& ids)>;
-  /// Fills the caches if StoreConfig::warm_node_caches says so. Call it after Service::start().
+  /// Fills the caches with the entries of their steady state. Call it after Service::start().
   void warm_up(Service& service, const IdsOfRequest& append_ids);
 
   /// The entry that may answer a read. If there is none, the caller fetches the object and calls

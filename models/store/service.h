@@ -121,12 +121,15 @@ class Service : public System, public PartitionNames {
 
   Cluster& cluster_;
 
+  /// The pause after `pause` between the tries of a background write.
+  static Duration next_backoff(Duration pause, Duration initial_backoff);
+  /// Chooses a live replica of `source` to send a derived write; false if there is none.
+  bool choose_replica_to_send_write(const Attempt& attempt, Route& source, NodeId& from) const;
+
  private:
   friend class NodeFetchCache;
   friend class Outbox;
 
-  /// The pause after `pause` between the tries of a background write.
-  static Duration next_backoff(Duration pause, Duration initial_backoff);
   /// Reads or writes all keys of a multi-key request in parallel.
   Task<Reply> scatter_gather(CoordinatedRequest coordinated, Table* table);
 
@@ -141,8 +144,6 @@ class Service : public System, public PartitionNames {
     Service& service_;
   };
 
-  /// Chooses a live replica of `source` to send a derived write; false if there is none.
-  bool choose_replica_to_send_write(const Attempt& attempt, Route& source, NodeId& from) const;
   NodeId send_attempt(const Attempt& attempt, Join<Reply>::Branch client);
   /// send_attempt() with routers, connection resets or required full coverage.
   NodeId send_attempt_with_options(const Attempt& attempt, const Route& route,

@@ -9,7 +9,6 @@
 #include "models/store/earlier_requests.h"
 #include "models/store/service.h"
 #include "sim/engine/check.h"
-#include "sim/engine/error.h"
 
 namespace shardsim {
 
@@ -89,13 +88,9 @@ void Service::log_writes_before_run(const Request& request) {
 }
 
 void Service::prefill_caches() {
+  if (!has_earlier_requests(input_)) return;
   const Prefill prefill = mitigations_.begin_prefill(false);
   if (prefill.entries == 0) return;
-  if (!has_earlier_requests(input_)) {
-    throw UsageError("/store/mitigations",
-                     "a cache can't start warm, since a trace has no requests before its first",
-                     R"("warm": false, and a /warmup as long as the TTL)");
-  }
   constexpr double kRequestsPerEntry = 10;
   const Rate rate = input_.workload.mean_rate();
   double requests = kRequestsPerEntry * prefill.entries;

@@ -40,8 +40,10 @@ Task<Reply> Service::scatter_gather(CoordinatedRequest coordinated, Table* table
 Task<Reply> Service::put_all(CoordinatedRequest coordinated, std::span<const Write> writes) {
   const std::size_t n = writes.size();
   Join<Reply> all{simulation(), n};
+  for (const Write& w : writes) w.table->begin_batch();
   for (const Write& w : writes)
     start_in_parallel(*this, w.table->put(coordinated, w.key, w.size, w.records), all.branch());
+  for (const Write& w : writes) w.table->send_batches();
   co_await all.first();
   Reply reply = merge_parallel_replies(all.answers());
   reply.partitions_touched = static_cast<std::uint32_t>(n);

@@ -241,7 +241,7 @@ std::vector<Problem> StoreModel::limit_warnings(const Workload& workload) const 
          "this system does not know the size of its partitions, so no limit on sizes is checked",
          R"("system": "table" checks them)"}};
   }
-  return exceeded_limit_warnings(usage, store_.limits.enforced);
+  return exceeded_limit_warnings(usage);
 }
 
 void StoreModel::reject_key_layout_settings(Fields& settings, std::string_view system,

@@ -43,10 +43,7 @@ std::vector<double> ActiveSeries::count_by_node() const {
 ResidentMemory ActiveSeries::memory() const {
   const Bytes each = config_.memory_per_series(points_.shards().cluster().config().node);
   if (each == Bytes{0}) return {};
-  ResidentMemory memory{.bytes_by_node = count_by_node(),
-                        .subject = "active series",
-                        .setting = "/time_series/series_memory",
-                        .is_stated = config_.series_memory.has_value()};
+  ResidentMemory memory{.bytes_by_node = count_by_node(), .subject = "active series"};
   for (double& bytes : memory.bytes_by_node) bytes *= static_cast<double>(each.count);
   return memory;
 }

@@ -99,7 +99,7 @@ const SystemKind time_series{
                .about = "measurement reading metric telemetry temperature humidity voltage",
                .compare =
                    R"({ "/time_series/partition_by": ["device", "window", "device_and_window"] })"},
-    .database = "prometheus"};
+    .database = "prometheus_server"};
 
 std::span<const Operation> TimeSeries::operations_for(const TimeSeriesConfig& config) {
   static const std::vector<Operation> batched = with_batched_writes(kTimeSeriesOperations);

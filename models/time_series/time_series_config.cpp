@@ -135,18 +135,15 @@ void TimeSeriesConfig::describe_ingestion_settings(Fields& settings) {
       "series_memory", series_memory,
       "Memory of an active series on each replica; a device has one series per point of a report. "
       "Unset: 8.3kB with the ./preset \"mimir\", 1.3kB with \"influxdb\", or else that of "
-      "/cluster/node/database, if known. These defaults only warn; a stated size can fail a "
-      "design.",
+      "/cluster/node/database, if known.",
       {Bytes{0}, Bytes{1'000'000'000}});
-  settings.field("sizing_guide", follows_sizing_guide,
-                 "Whether the sizing guide of the ./preset gives the default of ./series_per_core: "
-                 "300,000 for \"mimir\".");
   settings.field("series_per_core", stated_series_per_core,
                  "Active series that keep one core of a replica busy, on top of the requests. 0: "
-                 "they take no CPU time. Unset: 0, or that of the ./sizing_guide.",
+                 "they take no CPU time. Unset: 0, or 300,000 with the ./preset \"mimir\", by its "
+                 "sizing guide.",
                  {0, 1'000'000'000});
   series_per_core = stated_series_per_core.value_or(
-      follows_sizing_guide && preset > 0 ? time_series_presets()[preset - 1].series_per_core : 0);
+      preset > 0 ? time_series_presets()[preset - 1].series_per_core : 0);
   // Each core's worth of this work is hundreds of simulator events per second.
   constexpr std::uint32_t kMinSeriesPerCore = 1000;
   if (series_per_core > 0 && series_per_core < kMinSeriesPerCore)
@@ -230,7 +227,8 @@ void TimeSeriesConfig::describe_maintenance_settings(Fields& settings) {
       "Retention period, which determines the initial data size and the data moved by rebalancing.",
       kTimeSeriesDurationRange);
   settings.field("compression", compression,
-                 "Compression ratio of stored points. Gorilla packs 16 bytes into 1.37.",
+                 "Compression ratio of stored points. Gorilla packs 16 bytes into 1.37. The "
+                 "default is 1 for the databases postgresql and vitess.",
                  {1, 1000});
   settings.field(
       "blocks", blocks,
@@ -406,8 +404,8 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   if (stored > 2 * sent || sent > 2 * stored) {
     all.push_back(
         {Problem::Kind::warning, "/time_series/interval",
-         fmt::format("the stored data assumes {} devices that write every {}, or {} "
-                     "writes/s, but clients send {} writes/s",
+         fmt::format("{} devices that write every {} send {} writes/s, but the workload has {} "
+                     "writes/s",
                      readable_count(workload.key_count()), text_of(interval),
                      readable_count(stored), readable_count(sent)),
          fmt::format("{}s matches that rate",

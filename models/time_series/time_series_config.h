@@ -66,7 +66,6 @@ struct TimeSeriesConfig {
   AutoCount auto_salts{};
   std::uint32_t write_batch{1};
   std::optional<Bytes> series_memory{};
-  bool follows_sizing_guide{};
   std::optional<std::uint32_t> stated_series_per_core{};
   std::uint32_t series_per_core{0};  ///< no setting: follows from the two above
 

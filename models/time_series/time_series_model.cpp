@@ -44,6 +44,9 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   }
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.auto_salts.set(4 * cluster.nodes);
+    if (!std::exchange(has_defaults_, true) &&
+        database_presets()[cluster.node.database].space.stores_rows_uncompressed)
+      config_.compression = 1;
     settings.add(config_);
     if (config_.devices_per_write() > 1 && operations_.empty())
       operations_ = with_batched_writes(time_series.operations, config_.write_batch);
@@ -101,7 +104,7 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   SettingTraits setting_traits() const override {
     return {.timed_sections = {{"/time_series/roll_over"}},
             .inputs_of_assumptions = {"/time_series/write_batch", "/time_series/write_devices",
-                                      "/time_series/series_per_core", "/time_series/sizing_guide"},
+                                      "/time_series/series_per_core"},
             .has_lists_per_key = true,
             .has_own_stored_sizes = true};
   }
@@ -148,6 +151,7 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   }
 
  private:
+  bool has_defaults_{};
   std::vector<Operation> operations_;  ///< empty for unbatched writes
 };
 

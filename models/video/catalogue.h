@@ -112,6 +112,8 @@ class Catalogue {
   VideoGroup videos_with_tag(std::uint32_t tag) const;
   /// The videos of this video's creator that have this tag, which is one of the video's own.
   VideoGroup creator_videos_with_tag(const Video& video, std::uint32_t tag) const;
+  /// The most videos under one partition key of a table that is partitioned this way.
+  double largest_partition(VideosBy by) const;
   /// The tags of a video after its last edit, whose number is `last_edit_number`; 0: it was never
   /// edited. An edit replaces the last tag.
   Tags tags(const Key& video, std::uint64_t last_edit_number = 0) const;

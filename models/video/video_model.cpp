@@ -76,6 +76,23 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
     all.push_back({kViewsTable});
     return all;
   }
+  std::optional<PartitionKeyExtremes> partition_key_extremes(
+      const Workload& workload) const override {
+    const Catalogue& catalogue = dynamic_cast<const VideoStream&>(workload).catalogue();
+    PartitionKeyExtremes keys;
+    const auto add_table = [&](VideosBy by, Bytes record) {
+      const auto size = static_cast<double>(record.count);
+      const bool is_per_tag = by == VideosBy::tag || by == VideosBy::creator_and_tag;
+      keys.largest_bytes = std::max(keys.largest_bytes, size * catalogue.largest_partition(by));
+      keys.table_bytes +=
+          size * (is_per_tag ? catalogue.video_tag_pair_count() : catalogue.video_count());
+    };
+    add_table(config_.partition_by, workload.mean_value_size());
+    for (const VideosBy by : VideoConfig::kOrders) {
+      if (config_.has_index_table(by)) add_table(by, VideoConfig::kEntry);
+    }
+    return keys;
+  }
   /// Only further pages, or a filter on another list, can reach the limit on a list's entries.
   std::vector<std::string> derived_assumptions(std::uint64_t /*key_count*/) const override {
     const bool filters_a_list = !config_.has_table_partitioned_by(VideosBy::creator_and_tag) &&

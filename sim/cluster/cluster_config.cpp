@@ -101,13 +101,16 @@ void NodeConfig::describe(Fields& f) {
       "database", database, database_options(),
       "Database preset: supplies the default service times for ./service. Naming one also "
       "selects the product's contention, failover timeouts, read fan-out and record overhead.");
-  if (database != before) apply_database_preset(database);
   f.supplies("database", "/cluster/node/service");
   if (f.sets("database")) {
     product = &database_presets()[database].behavior;
     contention.kind = product->contention;
+    storage.is_in_memory = product->is_in_memory;
+    if (!is_database_borrowed)
+      storage.disk_reserve = database_presets()[database].space.compaction_reserve;
     storage.record_overhead = database_presets()[database].space.record_overhead;
   }
+  if (database != before || f.sets("database")) apply_database_preset(database);
   f.add(contention);
   f.field("service", service,
           "Service times: how long each kind of job occupies one core. A single time sets get and "
@@ -120,9 +123,15 @@ void NodeConfig::describe(Fields& f) {
 
 void NodeConfig::apply_database_preset(std::size_t preset_index) {
   database = preset_index;
-  service = ServiceConfig{database_presets()[database].service};
+  DatabaseCosts costs = database_presets()[database].service;
+  if (product == nullptr) {
+    for (Cost* read : {&costs.get, &costs.scan})
+      read->mean = system_costs.read.value_or(read->mean);
+    costs.append.mean = system_costs.append.value_or(costs.append.mean);
+  }
+  costs.put.mean *= system_costs.statements_per_write;
+  service = ServiceConfig{costs};
   const StorageConfig usual;
-  storage.is_in_memory = database_presets()[database].behavior.is_in_memory;
   const LogCosts* const log = write_ahead_log_timings_of(database_presets()[database]);
   storage.flush = log != nullptr ? constant_durations(log->flush.mean) : usual.flush;
   storage.stall = log != nullptr ? log->stall.mean : usual.stall;
@@ -236,6 +245,13 @@ const NodeClassConfig& ClusterConfig::class_of_node(std::size_t node_index) cons
   return no_class;
 }
 
+const Database* ClusterConfig::own_database() const {
+  const Database& database = database_presets()[node.database];
+  const bool is_own =
+      product->is_generic() ? node.product != nullptr : database.name == product->own_database;
+  return is_own ? &database : nullptr;
+}
+
 void ClusterConfig::apply_product_timeouts(const ProductBehavior& behavior) {
   if (has_own_detector_settings) return;
   failure_detection = behavior.failure_detection.value_or(failure_detection);
@@ -248,6 +264,7 @@ void ClusterConfig::describe(Fields& f) {
   f.field("nodes", nodes, "Initial number of nodes.", {1, 1'000'000});
   f.field("topology", topology, "Regions, zones and racks of the cluster.");
   const ProductBehavior* const product_before = node.product;
+  node.is_database_borrowed = !product->is_generic() && product->own_database.empty();
   f.field("node", node, "Cores, queue, service times and storage of each node.");
   f.field("classes", classes, "Groups of nodes that override the common node settings.");
   f.field("network", network, "Network latency, bandwidth and message loss.");

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/node_config.h"
+#include "sim/cluster/system_costs.h"
 #include "sim/cluster/work_counters.h"
 #include "sim/config/fields.h"
 #include "sim/products/databases.h"
@@ -91,8 +92,11 @@ struct NodeConfig {
   ContentionConfig contention{};
   /// The behavior of the database that the config names; null if it relies on the default.
   const ProductBehavior* product{};
+  SystemCosts system_costs{};   ///< no setting
+  bool is_database_borrowed{};  ///< no setting: the product takes only its costs
   void describe(Fields& f);
-  /// Selects an entry of database_presets() and applies its default service times.
+  /// Applies the default service times of an entry of database_presets(), as `system_costs` changes
+  /// them.
   void apply_database_preset(std::size_t preset_index);
 };
 
@@ -204,6 +208,8 @@ struct ClusterConfig {
   void apply_product_timeouts(const ProductBehavior& behavior);
   /// The class of a node. It overrides nothing for a node in no class, such as one added later.
   const NodeClassConfig& class_of_node(std::size_t node_index) const;
+  /// Null if the config names no database, or a product that borrows another's costs.
+  const Database* own_database() const;
 };
 
 }  // namespace shardsim

@@ -30,6 +30,8 @@ struct NodeCounters {
   std::int64_t written{};       ///< bytes of the replica writes of requests
   /// The part of `busy_ns` outside random pauses; 0 on a node without any.
   std::int64_t unpaused_ns{};
+  /// The CPU time of compaction and snapshots that has become due, minus that which was served.
+  std::int64_t deferred_ns{};
 };
 
 /// Write-ahead log, cache and disk counters, summed over all nodes.
@@ -44,6 +46,7 @@ struct StorageCounters {
   Duration waited_for_disk{};  ///< total disk wait of these jobs, including queueing
   Duration merged{};           ///< CPU time of compaction
   Duration snapshots{};        ///< CPU time of snapshots
+  Duration due{};              ///< CPU time of both that has become due
 };
 
 /// Row lock counters since the end of the warm-up, summed over all rows.

@@ -48,6 +48,8 @@ struct TimeScales : SampleRules {
       last = std::max(last, change.at + std::min(change.ramp, Duration::max() - change.at));
     return last;
   }
+  /// The time after which batched background work repeats; 0 without any.
+  Duration batch_period() const { return rhythm > Duration{0} ? rhythm : backlog_delay; }
   bool has_changing_rate() const { return rate && !rate->is_held_at_peak; }
 };
 

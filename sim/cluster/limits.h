@@ -19,19 +19,14 @@ enum class Limit : std::uint8_t {
   memory_size,
 };
 
-/// A design is disqualified if it exceeds a guideline by more than this factor.
-inline constexpr double kGuidelineTolerance = 10;
-
 struct LimitKind {
   std::string_view name;     ///< key under /store/limits and under /metrics/limits
   std::string_view subject;  ///< what is limited, for messages
   bool is_guideline{};
+  double tolerance{1};       ///< the multiple of the limit above which a design is disqualified
   bool is_rate{};            ///< the unit is operations per second; otherwise bytes
   bool is_per_node{};        ///< more nodes relieve it
   std::string_view space{};  ///< "disk" or "memory", if it limits a machine's data
-
-  /// The multiple of the limit above which a design is disqualified.
-  constexpr double tolerance() const { return is_guideline ? kGuidelineTolerance : 1; }
 };
 
 /// In the order of Limit.
@@ -41,6 +36,7 @@ inline constexpr std::array<LimitKind, 7> kLimitKinds{{
     {.name = "recommended_node_size",
      .subject = "data per node",
      .is_guideline = true,
+     .tolerance = 10,  // it is about the time of repairs and backups, and many clusters exceed it
      .is_per_node = true},
     {.name = "key_reads", .subject = "reads of the hottest partition key", .is_rate = true},
     {.name = "key_writes", .subject = "writes of the hottest partition key", .is_rate = true},
@@ -61,8 +57,8 @@ struct LimitUse {
   double limit{};  ///< above 0
 
   const LimitKind& kind() const { return kLimitKinds[static_cast<std::size_t>(which)]; }
-  double usage() const { return value / (limit * kind().tolerance()); }
-  bool disqualifies() const { return value > limit * kind().tolerance(); }
+  double usage() const { return value / (limit * kind().tolerance); }
+  bool disqualifies() const { return value > limit * kind().tolerance; }
 };
 
 /// The reads or writes of the hottest partition key that a run has counted at its tables, in the

@@ -132,6 +132,7 @@ class alignas(64) Node {
     if (is_irregular_) [[unlikely]]
       report_request();
   }
+  void count_deferred_work(Duration cpu_time) { counters_.deferred_ns += cpu_time.count(); }
   void count_written(Bytes size) { counters_.written += size.count; }
   void count_sent_message(Bytes size) {
     ++counters_.messages;

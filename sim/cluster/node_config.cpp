@@ -82,7 +82,7 @@ StorageConfig::StorageConfig()
 
 void StorageConfig::describe(Fields& f) {
   f.role(SettingRole::hardware,
-         {"log", "memory", "disk", "compaction", "snapshot", "record_overhead"});
+         {"log", "memory", "in_memory", "disk", "compaction", "snapshot", "record_overhead"});
   f.optional_object(
       "log", has_log,
       "Write-ahead log with group commit: writes are acknowledged once they are flushed.",
@@ -100,9 +100,11 @@ void StorageConfig::describe(Fields& f) {
         }
       });
   f.field("memory", memory,
-          "Size of the LRU record cache; evicted records are read from disk. With Redis or "
-          "memcached, the limit on a node's data. 0: all records fit.");
+          "Size of the LRU record cache; evicted records are read from disk. With ./in_memory, the "
+          "limit on a node's data. 0: all records fit.");
   f.plausible_from(Bytes{10'000'000});
+  f.field("in_memory", is_in_memory,
+          "The database keeps all data in ./memory. True if the config names Redis or memcached.");
   f.field("record_overhead", record_overhead,
           "Space that each stored record takes beside its value: its key, headers and index entry. "
           "If the config names a ./database, the default is that product's. /workload/data_size "
@@ -114,9 +116,12 @@ void StorageConfig::describe(Fields& f) {
       "The disk, which serves cache misses. A single size, such as \"4TB\", sets its size.",
       [&](Fields& disk) {
         disk.field("size", disk_size,
-                   "Space for the node's data; a design that needs more fails. Compaction and "
-                   "snapshots need further space. 0: unlimited.");
+                   "Space for the node's data; a design that needs more fails. 0: unlimited.");
         disk.plausible_from(Bytes{100'000'000});
+        disk.field("reserve", disk_reserve,
+                   "The share of ./size that stays free for compaction; it replaces a smaller "
+                   "/headroom. If the config names a database, the default is that of its manual.",
+                   {0, 0.9});
         disk.size_per_second(
             "write_bandwidth", write_bandwidth,
             "Bytes of replica writes and moved data that the disk stores per second; further "

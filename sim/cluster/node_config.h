@@ -64,7 +64,8 @@ struct StorageConfig {
   Duration snapshot_work{600'000'000};
 
   Bytes disk_size{};        ///< 0: unlimited
-  bool is_in_memory{};      ///< no setting: the database keeps all data in memory
+  bool is_in_memory{};      ///< the database keeps all data in memory
+  double disk_reserve{};    ///< the share of the disk that stays free for compaction
   Bytes write_bandwidth{};  ///< per second; 0: unlimited
   Bytes record_overhead{};  ///< 0 in systems with SettingTraits::has_own_stored_sizes
 

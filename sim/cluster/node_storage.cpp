@@ -19,6 +19,20 @@ constexpr Duration kRetry = 100ms;
 // The share of the memory that older data keeps even if the recent data does not fit.
 constexpr double kMinMemoryOfOlderData = 0.01;
 
+// These tell a node's write rate to within an eighth.
+constexpr std::uint64_t kWritesForRate = 64;
+
+/// The share of a period of background work that has passed at the start. Multiples of the golden
+/// ratio spread any number of nodes evenly.
+double phase_of_node(NodeId node) {
+  return uniform_unit_interval((std::uint64_t{node.value} + 1) * 0x9e3779b97f4a7c15);
+}
+
+Duration part_of(Duration time, double share) {
+  return Duration{
+      round_capped(static_cast<double>(time.count()) * share, Durations::kLongest.count())};
+}
+
 /// The number of disk reads for the byte range [start_offset, end_offset) of contiguous records.
 std::uint32_t disk_reads_for_byte_range(Bytes end_offset, Bytes start_offset = {}) {
   const auto all = [](Bytes size) { return (size.count + kReadAhead - 1) / kReadAhead; };
@@ -38,6 +52,7 @@ void StorageShared::set_dataset(const Popularity& popularity, double records,
 
 void StorageShared::resume_compaction(Simulation& simulation) {
   merges_rest = false;
+  resumed_at = simulation.now();
   for (const std::coroutine_handle<> merge : std::exchange(resting, {})) {
     simulation.schedule(simulation.now(), merge);
   }
@@ -57,16 +72,16 @@ NodeStorage::NodeStorage(Simulation& simulation, Node& node, StorageShared& shar
       flush_random_(shared.seed, Purpose::flush),
       disk_random_(shared.seed, Purpose::disk),
       incarnation_(node.incarnation()),
-      disk_slots_(simulation, config_.places) {
+      disk_slots_(simulation, config_.places),
+      created_(simulation.now()),
+      last_write_(created_) {
   if (config_.has_log && config_.stall > Duration{0}) {
     stalls_.emplace(RandomStream{shared.seed, Purpose::stall}, node.id(), config_.stall_every,
                     Durations{Distribution::constant(static_cast<double>(config_.stall.count()))});
   }
-  if (!config_.takes_snapshots) return;
-  // Staggers the nodes' first snapshots, so that they do not all run at once.
-  const auto every = static_cast<std::uint64_t>(config_.snapshot_every.count());
-  const std::uint64_t first = uniform_int_below(mix64(node_.id().value, 1), every);
-  next_snapshot_ = simulation_.now() + Duration{static_cast<std::int64_t>(first)};
+  const double phase = phase_of_node(node.id());
+  next_snapshot_ = created_ + part_of(config_.snapshot_every, 1 - phase);
+  unmerged_ = Bytes{std::llround(phase * static_cast<double>(config_.merge_every.count))};
 }
 
 Duration NodeStorage::scaled_by_slowdown(Duration nominal_duration) const {
@@ -152,12 +167,11 @@ void NodeStorage::record_served_write(std::uint64_t record, Bytes size) {
   access_page_cache(record, size, /*is_recent=*/true);
   mark_dirty_for_snapshot();
   if (config_.write_bandwidth.count > 0) use_write_bandwidth(size);
+  if (config_.compacts || config_.takes_snapshots) count_due_work(size);
   if (!config_.compacts) return;
   unmerged_ += size;
   if (unmerged_ < config_.merge_every) return;
-  const double kib = static_cast<double>(unmerged_.count) / 1024;
-  to_merge_ += Duration{round_capped(kib * static_cast<double>(config_.merge_kib.count()),
-                                     Durations::kLongest.count())};
+  to_merge_ += compaction_time_of(unmerged_);
   unmerged_ = Bytes{};
   if (!merging_) run_compaction();
 }
@@ -250,6 +264,54 @@ Time NodeStorage::draw_flush_end_time() {
 
 // Background work: compaction and snapshots.
 
+Duration NodeStorage::compaction_time_of(Bytes size) const {
+  return part_of(config_.merge_kib, static_cast<double>(size.count) / 1024);
+}
+
+void NodeStorage::count_due_work(Bytes written) {
+  const Time now = simulation_.now();
+  const Duration since = now - std::max(std::exchange(last_write_, now), shared_.resumed_at);
+  const double slowdown = node_.slowdown_factor() / node_.setup().speed;
+  const Duration compaction = config_.compacts ? compaction_time_of(written) : Duration{0};
+  const Duration snapshot =
+      config_.takes_snapshots
+          ? part_of(std::min(config_.snapshot_work, config_.snapshot_every),
+                    std::min(seconds(since) / seconds(config_.snapshot_every), 1.0))
+          : Duration{0};
+  caused_compaction_ += part_of(compaction, slowdown);
+  node_.count_deferred_work(part_of(compaction + snapshot, slowdown));
+  shared_.counters.due += compaction + snapshot;
+  written_ += written;
+  if (++write_count_ == kWritesForRate && created_ == kStart) resume_work_from_before_run();
+}
+
+void NodeStorage::resume_work_from_before_run() {
+  const double elapsed_s = seconds(simulation_.now() - kStart);
+  if (!(elapsed_s > 0)) return;
+  // Background work takes what the requests leave, up to one core.
+  const double busy_cores = 1e-9 * static_cast<double>(node_.counters().busy_ns) / elapsed_s;
+  const double pace =
+      std::clamp(node_.setup().servers - busy_cores, 0.0, 1.0) * node_.setup().speed;
+  const auto left_of = [&](Duration work, double period_s) {
+    const double since_begin_s = phase_of_node(node_.id()) * period_s + elapsed_s;
+    return since_begin_s >= period_s
+               ? Duration{0}
+               : part_of(work, std::max(1 - since_begin_s * pace / seconds(work), 0.0));
+  };
+  if (config_.compacts && config_.merge_kib > Duration{0} && written_ > Bytes{0}) {
+    to_merge_ += left_of(compaction_time_of(config_.merge_every),
+                         elapsed_s * static_cast<double>(config_.merge_every.count) /
+                             static_cast<double>(written_.count));
+    if (!merging_) run_compaction();
+  }
+  if (config_.takes_snapshots && config_.snapshot_work > Duration{0})
+    finish_earlier_snapshot(left_of(config_.snapshot_work, seconds(config_.snapshot_every)));
+}
+
+Process NodeStorage::finish_earlier_snapshot(Duration cpu_time) {
+  co_await run_background_work(cpu_time, &shared_.counters.snapshots);
+}
+
 Task<bool> NodeStorage::run_background_work(Duration cpu_time, Duration* cpu_time_counter) {
   while (cpu_time > Duration{0}) {
     const Duration slice = std::min(cpu_time, kSlice);
@@ -257,6 +319,7 @@ Task<bool> NodeStorage::run_background_work(Duration cpu_time, Duration* cpu_tim
     if (config_.reads_from_disk()) job.set_disk_reads(1);
     if (const bool served = co_await job; !served) co_return false;
     *cpu_time_counter += job.service_time();
+    node_.count_deferred_work(-job.service_time());
     cpu_time -= slice;
   }
   co_return true;

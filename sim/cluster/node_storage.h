@@ -42,6 +42,7 @@ struct StorageShared {
   /// time; otherwise sampled requests would see too little of it.
   bool merges_rest{};
   std::vector<std::coroutine_handle<>> resting{};
+  Time resumed_at{};
   void pause_compaction() { merges_rest = true; }
   void resume_compaction(Simulation& simulation);
   bool outdated{true};  ///< whether data has moved since the last recompute_stored_bytes_per_node()
@@ -54,6 +55,8 @@ struct StorageShared {
 ///
 /// A read or write job is first served on a core. It then releases the core and waits for its disk
 /// reads or its log flush. Node::Job::queue_time() includes that wait.
+///
+/// Each node starts at its own phase of the compactions and snapshots.
 ///
 /// A crash loses unflushed writes, which are never acknowledged. During a pause the disk finishes
 /// started operations, and the node replies afterwards. A slowdown also applies to disk reads and
@@ -82,8 +85,8 @@ class NodeStorage {
   /// The job stores migrating data, which takes its share of the disk's write bandwidth.
   void add_sequential_write(Node::Job& job, Bytes size);
 
-  /// The CPU time of the compactions that are due.
-  Duration compaction_backlog() const { return to_merge_; }
+  /// The CPU time of compaction that all writes so far have caused.
+  Duration caused_compaction() const { return caused_compaction_; }
   /// How long streaming jobs have waited for the disk since the start of the run.
   Duration streaming_wait() const { return streaming_wait_; }
   bool has_write_ahead_log() const { return config_.has_log; }
@@ -131,7 +134,14 @@ class NodeStorage {
   void use_write_bandwidth(Bytes size);
   Task<bool> read_disk(std::uint32_t read_count, bool is_streaming);
   Task<bool> run_background_work(Duration cpu_time, Duration* cpu_time_counter);
+  /// Counts background work when it becomes due, so that the demand does not depend on its phase.
+  void count_due_work(Bytes written);
+  /// Resumes the compaction and the snapshot that would still be running if the writes so far had
+  /// always arrived.
+  void resume_work_from_before_run();
+  Duration compaction_time_of(Bytes size) const;
   Process run_compaction();
+  Process finish_earlier_snapshot(Duration cpu_time);
   /// Marks the node's data as modified, which schedules a snapshot.
   void mark_dirty_for_snapshot();
   Process run_periodic_snapshots();
@@ -168,6 +178,14 @@ class NodeStorage {
   Bytes unmerged_{};     ///< bytes written since the last compaction was triggered
   Duration to_merge_{};  ///< compaction backlog, in CPU time
   bool merging_{};
+
+  Duration caused_compaction_{};
+
+  // For resume_work_from_before_run().
+  Time created_;
+  std::uint64_t write_count_{};
+  Bytes written_{};
+  Time last_write_;
 
   Time next_snapshot_{};  ///< earliest start of the next snapshot
   bool unsaved_{};        ///< whether data has changed since the last snapshot began

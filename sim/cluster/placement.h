@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -60,6 +61,12 @@ struct InitialTable {
   /// asks for it.
   std::vector<std::uint64_t> requested_positions{};
 };
+
+/// For strategies with a fixed number of partitions, which are spread evenly only if each shard has
+/// many.
+constexpr std::uint64_t default_partition_count(std::uint64_t shards) {
+  return std::max<std::uint64_t>(32 * shards, 4096);
+}
 
 /// What a placement is built from, besides the parameters of its strategy.
 struct PlacementInput {

@@ -4,7 +4,11 @@ namespace shardsim {
 
 std::size_t Node::Discipline::priority_class_of(const Job& job) const {
   if (config_.order == QueueOrder::fifo) return 0;
-  if (job.replicates_) return static_cast<std::size_t>(Priority::write);
+  // A replicated write is urgent, unless it follows the reply to its request, as a fan-out does.
+  const bool follows_reply = job.context_ != nullptr &&
+                             job.context_->priority == Priority::background &&
+                             job.context_->origin != kBackgroundWork;
+  if (job.replicates_ && !follows_reply) return static_cast<std::size_t>(Priority::write);
   return static_cast<std::size_t>(job.context_ == nullptr ? Priority::background
                                                           : job.context_->priority);
 }

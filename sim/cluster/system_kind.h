@@ -4,6 +4,7 @@
 #include <span>
 #include <string_view>
 
+#include "sim/cluster/system_costs.h"
 #include "sim/cluster/system_model.h"
 #include "sim/cluster/system_parts.h"
 
@@ -51,6 +52,7 @@ struct SystemKind {
   std::span<const std::string_view> shown_metrics{};
   /// The system's part of a config that `fit` writes; may be null. See system_fit.h.
   SystemFit (*fit)(const FitInput& input){};
+  SystemCosts costs{};
 };
 
 }  // namespace shardsim

@@ -61,7 +61,7 @@ struct Popularity {
 struct WorkloadHistory {
   std::vector<double> per_s{};  ///< by operation; 0 in a closed loop
   Bytes size{};                 ///< of the base records without their replicas; 0 unless stated
-  bool follows_skew{};
+  bool follows_skew{};  ///< whether the keys' shares of the records are known; false for a trace
   Popularity popularity{};  ///< without groups unless `follows_skew`
 };
 

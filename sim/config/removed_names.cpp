@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -43,6 +44,8 @@ std::span<const Renamed> removed_metrics() {
 
 std::string removed_path_hint(std::string_view pointer) {
   if (!pointer.starts_with('/')) return {};
+  if (std::ranges::count(kDroppedSettings, pointer) > 0)
+    return "; what it turned on now always applies";
   for (const std::span<const Renamed> names : {removed_settings(), removed_metrics()}) {
     const std::string successor = replace_deprecated_name(std::string{pointer}, names);
     if (successor != pointer) return successor_hint(successor);

@@ -17,6 +17,10 @@ std::span<const Renamed> removed_settings();
 /// The pointers begin with "/metrics".
 std::span<const Renamed> removed_metrics();
 
+/// The settings that only turned on what now always applies.
+inline constexpr auto kDroppedSettings = std::to_array<std::string_view>(
+    {"/store/warm_node_caches", "/time_series/sizing_guide", "/workload/history/follows_skew"});
+
 /// A value of a choice. `setting` is a JSON pointer without the indexes of lists.
 struct RemovedValue {
   std::string_view setting;

@@ -147,6 +147,13 @@ void describe_demand(const Demand& demand, MetricSink& sink) {
                    sink.called("the days of history that fit", "days of history");
                    sink.more_is_better();
                  });
+  sink.object_if(demand.disk_reserve > 0, "disk_reserve",
+                 "Present only with /cluster/node/disk/reserve.", [&] {
+                   sink.number("kept_fraction", demand.disk_reserve,
+                               "That share of each disk. It replaces a smaller headroom.",
+                               kFraction);
+                   sink.called("the disk space that compaction needs", "disk reserve");
+                 });
   sink.number("written_bytes_per_s", demand.written_bytes_per_s,
               "The most bytes of replica writes that any node stores per second.");
   sink.called("the bytes that a node writes per second", "written per node");

@@ -66,6 +66,7 @@ struct Demand {
   double remaining_errors{kUnknown};     ///< the error rate with ample capacity
   double written_bytes_per_s{kUnknown};  ///< of the node that writes the most
   double resident_bytes{kUnknown};       ///< the most ResidentMemory on any node
+  double disk_reserve{};                 ///< see ResourceNeeds
 };
 
 /// The metric with the share of one of kServiceCostNames in the CPU time.

@@ -187,6 +187,8 @@ FailedChecks check_refused_calls(const Measurement& seen, const Goal& /*goal*/) 
 }
 
 FailedChecks check_is_decided(const Measurement& seen, const Goal& goal) {
+  if (!seen.missed.empty())
+    return failure_if(true, "undecided", "the window misses " + seen.missed);
   const auto is_unmeasured = [](const MeasuredBound& bound) { return std::isnan(bound.value); };
   if (const auto bound = std::ranges::find_if(goal.slo, is_unmeasured);
       bound != goal.slo.end() && !seen.is_undecided)

@@ -92,8 +92,9 @@ struct Measurement {
   Numbers metrics{};
   bool has_requests{true};
   std::vector<LimitUse> limits{};
-  double refused{};     ///< the share of a schema's calls that the product refuses
-  bool is_undecided{};  ///< a short run has shown neither that it holds nor that it fails
+  double refused{};      ///< the share of a schema's calls that the product refuses
+  bool is_undecided{};   ///< a short run has shown neither that it holds nor that it fails
+  std::string missed{};  ///< what the config declares, but the window lacks; usually empty
 
   /// Sets `limits` and `refused`. `value_of` gives NaN for a missing metric.
   void read_limits(const std::function<double(const std::string&)>& value_of);

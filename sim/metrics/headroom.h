@@ -19,14 +19,23 @@ struct ResourceNeeds {
   DemandBound bound{};
   double remaining_errors{};  ///< the error rate that no hardware lowers; 0 if it is unknown
   PeakLoad peak_load{};
+  double
+      disk_reserve{};  ///< the share of the disk space that the product keeps free for compaction
 
   ResourceNeed highest() const;
   /// The same without space.
   ResourceNeed highest_load() const;
   /// True if more machines do not help: a quota, row lock, log consumer or hot key's core.
   bool is_independent_of_hardware(ResourceKind kind) const;
-  /// Whether every resource keeps this share of its capacity free.
-  bool has_headroom(double wanted) const { return highest().demand <= 1 - wanted; }
+  /// The share of a resource that may be used with this headroom. On the disk, a larger reserve
+  /// replaces it.
+  double allowed_demand(ResourceKind kind, double headroom) const;
+  /// The resource with the highest demand relative to the allowed one.
+  ResourceNeed tightest(double headroom) const;
+  bool has_headroom(double wanted) const {
+    const ResourceNeed need = tightest(wanted);
+    return need.demand <= allowed_demand(need.resource, wanted);
+  }
 };
 
 /// The needs in a run's metrics. A result without `demand` gives its utilizations.

@@ -41,7 +41,9 @@ std::string broken_limit_text(const LimitUse& use) {
   return fmt::format(
       "{} {} > {} {}", kind.subject,
       kind.is_rate ? readable_count(use.value) + " ops/s" : readable_bytes(use.value),
-      kind.is_guideline ? fmt::format("{:g}x the recommended", kind.tolerance()) : "the limit of",
+      kind.tolerance > 1  ? fmt::format("{:g}x the recommended", kind.tolerance)
+      : kind.is_guideline ? "the recommended"
+                          : "the limit of",
       kind.is_rate ? readable_count(use.limit) + " ops/s" : size_limit_text(use.limit));
 }
 

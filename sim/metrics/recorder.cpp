@@ -327,7 +327,8 @@ NodeCounters Recorder::counters(NodeId id) const {
           .wasted_ns = n.now.wasted_ns - n.before.wasted_ns,
           .receiving_ns = n.now.receiving_ns - n.before.receiving_ns,
           .written = n.now.written - n.before.written,
-          .unpaused_ns = n.now.unpaused_ns - n.before.unpaused_ns};
+          .unpaused_ns = n.now.unpaused_ns - n.before.unpaused_ns,
+          .deferred_ns = n.now.deferred_ns - n.before.deferred_ns};
 }
 
 double Recorder::node_membership_s(NodeId id) const {

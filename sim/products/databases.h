@@ -66,6 +66,8 @@ struct SpaceNeeds {
   std::string_view reserve_source{};
   Bytes series_memory{};  ///< the default of /time_series/series_memory
   std::string_view series_source{};
+  bool stores_rows_uncompressed{};  ///< by default, at least if they are as small as a report of
+                                    ///< points
 };
 
 /// The range of predicted over measured CPU time, on benchmarks that the costs were not taken from.

@@ -71,9 +71,9 @@ constinit const Database postgresql_preset{
          .read_kib =
              {1'700ns,
               "Measured: PostgreSQL 15, scans of 1,500-byte rows minus those of one column."},
-         .write_kib = {0us,
-                       "Included in the per-record cost; in a problem, the products postgresql and "
-                       "citus add 7.4 µs."},
+         .write_kib =
+             {0us,
+              "Included in the per-record cost; the products postgresql and citus add 7.4 µs."},
          .stream = {7'300ns, kMoved}},
     .behavior = {.contention = Contention::row_locks,
                  .failure_detection = 30s,
@@ -86,7 +86,9 @@ constinit const Database postgresql_preset{
     .has_cost_units = true,
     .space = {.record_overhead = Bytes{68},
               .overhead_source =
-                  "Measured: PostgreSQL 15, with a bigint primary key and its index."},
+                  "Measured: PostgreSQL 15, with a bigint primary key and its index.",
+              // TOAST compresses only rows above about 2 kB (PostgreSQL manual, TOAST).
+              .stores_rows_uncompressed = true},
     .known_error = {.min_ratio = 0.43, .max_ratio = 0.43, .benchmarks = 1}};
 
 constinit const DatabaseProduct postgresql_product{

@@ -19,7 +19,7 @@ struct KeyTraits {
   bool has_event_budget{};      ///< whether /detail is a count
   bool has_consistent_reads{};  ///< whether the config asks for strongly consistent reads
   bool has_capacity{};          ///< whether it has /store/capacity
-  bool has_challenge{};         ///< whether it is a cell of a design problem
+  bool is_table{};              ///< whether its system is `table`
 };
 
 /// The configs to which a ProductFact applies; by default all.

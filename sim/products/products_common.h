@@ -87,14 +87,13 @@ inline constexpr FactFormula kTenReplicasPerCore{
     }};
 inline constexpr FactCondition kUnlessRangeCountIsSet{.unless_set = "/store/placement/partitions"};
 
-/// The preset lacks this cost, which would fail the released expectations of `orders`. The fact
-/// must precede that of the database.
+/// The measured costs of the system `table` include it. The fact must precede that of the database.
 inline constexpr FactRow kPostgresWriteKib{
     "/cluster/node/service/write_kib",
     R"("7.4us")",
     "Measured: PostgreSQL 15, incompressible values of 64 KiB.",
-    {"with a challenge, except in the system table",
-     [](const KeyTraits& config) { return config.has_challenge; }, kProductDatabase}};
+    {"except in the system table", [](const KeyTraits& config) { return !config.is_table; },
+     kProductDatabase}};
 
 inline constexpr std::string_view kSpeculativeRetry = "/store/replication/speculative_retry";
 inline constexpr std::string_view kConnectionResets = "/store/connection_resets";

@@ -18,19 +18,17 @@ constexpr std::string_view kInnoDbRecord =
     "InnoDB's record header, transaction ID and roll pointer, without the key or free space in "
     "pages (MySQL manual, InnoDB Row Formats).";
 
-// The tablets' costs would saturate released scenarios, and the overheads of SQL statements are
-// multiples of PostgreSQL's read.
-constexpr FactCondition kInProblems{"with a challenge, except in the system table",
-                                    [](const KeyTraits& config) { return config.has_challenge; }};
-constexpr FactCondition kOutsideProblems{
-    "without a challenge, or in the system table",
-    [](const KeyTraits& config) { return !config.has_challenge; }};
+// The overheads of SQL statements are multiples of PostgreSQL's read.
+constexpr FactCondition kOutsideTables{"except in the system table",
+                                       [](const KeyTraits& config) { return !config.is_table; }};
+constexpr FactCondition kInTables{"in the system table",
+                                  [](const KeyTraits& config) { return config.is_table; }};
 
 constexpr auto kVitessFacts = fact_table({
     {kProductDatabase, R"("vitess")",
-     "The provisioning rule that also gives vtgate's costs, not measured.", kInProblems},
+     "The provisioning rule that also gives vtgate's costs, not measured.", kOutsideTables},
     {kProductDatabase, R"("postgresql")",
-     "Borrowed: there are no measurements of MySQL. These costs lack vttablet.", kOutsideProblems},
+     "Borrowed: there are no measurements of MySQL. These costs lack vttablet.", kInTables},
     {kRecordOverhead, R"("18B")", kInnoDbRecord},
     {kProductNodes, kFourShards, kAssumedFact},
     {kProductStrategy, R"("slots")",
@@ -129,7 +127,10 @@ constinit const Database vitess_preset{
                  .source = "Row locks and commits are assumed to be as in PostgreSQL. VTOrc starts "
                            "a failover within 6 s, by its default poll intervals.",
                  .has_leaders = true},
-    .space = {.record_overhead = Bytes{18}, .overhead_source = kInnoDbRecord}};
+    .space = {.record_overhead = Bytes{18},
+              .overhead_source = kInnoDbRecord,
+              // InnoDB's default row format is DYNAMIC, not COMPRESSED.
+              .stores_rows_uncompressed = true}};
 
 constinit const DatabaseProduct vitess_product{
     .name = "vitess",

@@ -23,6 +23,7 @@
 #include "sim/scenario/followed_requests.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/time_scales.h"
+#include "sim/scenario/window_coverage.h"
 #include "sim/scenario/window_watch.h"
 
 namespace shardsim {
@@ -54,6 +55,7 @@ ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log)
            .start = scenario.challenge.at,
            .window_start = scenario.warmup} {
   if (scenario.challenge.demand_threshold) short_run_.emplace(scenario);
+  run_.seen.missed = what_window_misses(scenario);
   std::vector<Problem> errors;
   run_.goal.slo = read_challenge_bounds(scenario, errors);
   if (!errors.empty()) throw UsageError(errors);
@@ -267,7 +269,11 @@ Numbers ChallengeWatch::corrected_metrics() const {
                                             !is_hopeless() && requests_.in_window().open == 0);
 }
 
-bool ChallengeWatch::holds() const { return judge(measured().seen, run_.goal).holds(); }
+bool ChallengeWatch::holds() const {
+  Measurement seen = measured().seen;
+  seen.missed.clear();  // the rest of the verdict may still be a failure
+  return judge(seen, run_.goal).holds();
+}
 
 ChallengeMetrics ChallengeWatch::measured() const {
   ChallengeMetrics run = observations();

@@ -119,7 +119,7 @@ void DemandMeter::add_cpu_split(const DemandWindow& window, Demand& demand) cons
   OfferedWork background = cluster_.work()[kBackgroundWork];
   if (const StorageShared* storage = cluster_.shared_storage_state()) {
     background.cpu_time[static_cast<std::size_t>(ServiceCost::maintenance)] +=
-        storage->counters.merged + storage->counters.snapshots;
+        storage->counters.due;
   }
   const auto add_costs = [&](const OfferedWork& work) {
     for (std::size_t cost = 0; cost < work.cpu_time.size(); ++cost)

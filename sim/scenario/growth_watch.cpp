@@ -10,6 +10,8 @@
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/system.h"
 #include "sim/metrics/utilization_levels.h"
+#include "sim/scenario/time_scales.h"
+#include "sim/scenario/window_coverage.h"
 
 namespace shardsim {
 
@@ -23,8 +25,10 @@ double max_of(const std::vector<double>& values) {
   return values.empty() ? 0 : std::ranges::max(values);
 }
 
-Duration backlog_delay_of(const Scenario& scenario) {
-  return scenario.system_part<RunEstimates>().sample_rules(false).backlog_delay;
+/// How long one batch of background work is awaited. The warm-up covers the rest of a longer delay.
+Duration batch_time_of(const Scenario& scenario) {
+  return std::min(scenario.system_part<RunEstimates>().sample_rules(false).backlog_delay,
+                  std::max<Duration>(scenario.duration - scenario.warmup, std::chrono::seconds{5}));
 }
 
 /// The standard error of `count` arrivals, as a share of them.
@@ -39,23 +43,19 @@ std::vector<bool> nodes_serving_requests(const Cluster& cluster, bool is_migrati
 
 }  // namespace
 
-bool challenge_shows_backlog_growth(const Scenario& scenario) {
-  return backlog_delay_of(scenario) <=
-         std::max<Duration>(scenario.duration - scenario.warmup, std::chrono::seconds{5});
-}
-
 Duration min_growth_watch_time(const Scenario& scenario) {
-  return challenge_shows_backlog_growth(scenario) ? 2 * backlog_delay_of(scenario) : Duration{0};
+  const Duration batch = batch_time_of(scenario);
+  return batch + std::max(batch - scenario.warmup, Duration{0});
 }
 
 Duration max_growth_watch_time(const Scenario& scenario) {
-  return std::max(4 * (scenario.duration - scenario.warmup), 2 * min_growth_watch_time(scenario));
+  return std::max(4 * (scenario.duration - scenario.warmup), 4 * batch_time_of(scenario));
 }
 
 GrowthRules growth_rules_of_challenge(const Scenario& scenario) {
   return {
       .start = scenario.warmup,
-      .watches_backlogs = challenge_shows_backlog_growth(scenario),
+      .watches_backlogs = covers_background_work(scenario, time_scales_of(scenario)),
       .drops_start_from = scenario.challenge.demand_threshold ? Duration{0} : scenario.duration};
 }
 
@@ -111,9 +111,9 @@ void GrowthWatch::observe_nodes(const Cluster& cluster, Look& look) const {
     const auto turned_away = static_cast<double>(counters.rejected + counters.shed +
                                                  (counts_drops ? counters.dropped : 0));
     const double length = node.is_up() ? node.queue_length() : 0;
-    const bool compacts = rules_.watches_backlogs && node.storage() != nullptr;
+    const bool compacts = node.storage() != nullptr;
     look.nodes.push_back({static_cast<double>(counters.jobs), length, turned_away,
-                          compacts ? seconds(node.storage()->compaction_backlog()) : 0});
+                          compacts ? seconds(node.storage()->caused_compaction()) : 0});
   }
 }
 
@@ -180,9 +180,13 @@ std::string GrowthWatch::which_backlog_grows() const {
   const Look& from = window_.front();
   const Look& to = window_.back();
   const double window_s = to.at_s - from.at_s;
+  // Compactions may be further apart than the window is long, so their demand decides. They run on
+  // one core.
+  const std::vector<double> demands = utilizations_since(0, ResourceKind::cpu);
   for (std::size_t i = 0; i < from.nodes.size(); ++i) {
-    const double jobs = to.nodes[i].jobs - from.nodes[i].jobs;
-    if (grows_on_node(i, &NodeQueue::compaction_s, error_share_of(jobs) * window_s))
+    const double cores = (to.nodes[i].compaction_s - from.nodes[i].compaction_s) / window_s;
+    const double limit = 1 + error_share_of(to.nodes[i].jobs - from.nodes[i].jobs);
+    if (cores > limit || (cores > 0 && !is_migrating_ && demands[i] > limit))
       return "compaction backlog";
   }
   const double requests = to.requests - from.requests;

@@ -62,7 +62,7 @@ class GrowthWatch {
     double jobs{};
     double length{};
     double turned_away{};
-    double compaction_s{};
+    double compaction_s{};  ///< the CPU time that its writes have caused so far
   };
   struct Look {
     double at_s{};  ///< since GrowthRules::start
@@ -91,11 +91,9 @@ class GrowthWatch {
   bool is_migrating_{};
 };
 
-/// How long a challenge is watched for growth from the start of its window: for at least two
-/// batches of background work, and at most four windows or batches.
+/// How long a challenge is watched for growth from the start of its window: until two batches of
+/// background work have passed, one of them in the window, and for at most four windows or batches.
 Duration min_growth_watch_time(const Scenario& scenario);
 Duration max_growth_watch_time(const Scenario& scenario);
-/// False if batches are further apart than both the window and five seconds.
-bool challenge_shows_backlog_growth(const Scenario& scenario);
 
 }  // namespace shardsim

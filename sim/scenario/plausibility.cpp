@@ -12,7 +12,6 @@
 #include "sim/config/json_value.h"
 #include "sim/config/readable.h"
 #include "sim/scenario/demand_run.h"
-#include "sim/scenario/growth_watch.h"
 #include "sim/scenario/load_checks.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/shared_pilot.h"
@@ -186,13 +185,6 @@ void check_warmup(const PlausibilityInput& input, std::vector<Problem>& problems
   }
 }
 
-void check_backlogs_of_challenge(const PlausibilityInput& input, std::vector<Problem>& problems) {
-  if (!input.e.challenge.on || challenge_shows_backlog_growth(input.e)) return;
-  problems.push_back(make_plausibility_warning(
-      "/challenge", "backlogs are not tested for growth, since their batches are too far apart",
-      "use a window as long as the pane or the outbox interval"));
-}
-
 /// The read units per request that the most read table charges, or would without throttling.
 double measure_read_units(const Scenario& scenario) {
   constexpr double kMaxRequests = 10'000;
@@ -252,7 +244,6 @@ void add_input_file_notes(const PlausibilityInput& input, std::vector<Problem>& 
   add_file_notes(input.workload.files_read(), problems);
 }
 
-/// All plausibility checks, in the order in which their warnings are printed.
 void check_client_count(const PlausibilityInput& input, std::vector<Problem>& problems) {
   const bool has_pilot = input.pilot.events_of_request > 0;
   if (!input.e.clients.count || !has_pilot || input.pilot.load_aware_routing) return;
@@ -261,6 +252,7 @@ void check_client_count(const PlausibilityInput& input, std::vector<Problem>& pr
       "choose a load-aware /store/replication/replica_choice, such as \"c3\""));
 }
 
+/// All plausibility checks, in the order in which their warnings are printed.
 constexpr std::array kChecks{add_input_file_notes,
                              check_length_of_trace,
                              check_offered_load,
@@ -272,8 +264,7 @@ constexpr std::array kChecks{add_input_file_notes,
                              check_memory_use,
                              check_monotonic_insert_keys,
                              check_warmup,
-                             check_client_count,
-                             check_backlogs_of_challenge};
+                             check_client_count};
 
 }  // namespace
 

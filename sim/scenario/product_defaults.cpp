@@ -132,8 +132,7 @@ class ProductDefaults {
             .has_consistent_reads = (!reads.empty() && reads != "follower") ||
                                     (consistent != nullptr && consistent->boolean),
             .has_capacity = value_at(config_, "/store/capacity") != nullptr,
-            .has_challenge = value_at(config_, "/challenge/name") != nullptr &&
-                             text_at(config_, "/system") != "table"};
+            .is_table = text_at(config_, "/system") == "table"};
   }
 
   bool applies(const ProductFact& fact) const {
@@ -228,7 +227,6 @@ JsonValue with_product_defaults(JsonValue config, bool with_optional_facts) {
   product = product_of_database(text_at(config, kDatabasePointer));
   if (product == nullptr || value_at(config, kLimitsSection) != nullptr) return config;
   ProductDefaults{config, *product}.apply_within(kLimitsSection);
-  set_default_value(config, "/store/limits/enforced", JsonValue::of_bool(false), product->name);
   return config;
 }
 

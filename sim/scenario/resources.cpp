@@ -24,7 +24,7 @@ double unpaused_share_of(const ClusterConfig& real) {
 double cpu_demand_ns(const NodeCounters& counters, const ClusterConfig& simulated,
                      const ClusterConfig& real) {
   const std::int64_t work = simulated.node.pauses.on ? counters.unpaused_ns : counters.busy_ns;
-  return static_cast<double>(work) / unpaused_share_of(real);
+  return static_cast<double>(work + counters.deferred_ns) / unpaused_share_of(real);
 }
 
 void add_busy_times(ResourceTimes& sum, const ResourceTimes& term, double factor) {
@@ -104,7 +104,9 @@ void read_busy_times(const Cluster& cluster, const ClusterConfig& real,
     add_own(ResourceKind::cpu, std::llround(cpu_demand_ns(counters, cluster.config(), real)),
             node.setup().servers / overprovisioning);
     for (const Duration time : node.core_busy_times())
-      add_own(ResourceKind::core, time.count(), unpaused_share_of(real));
+      add_own(ResourceKind::core,
+              time.count() + counters.deferred_ns / std::ssize(node.core_busy_times()),
+              unpaused_share_of(real));
     if (storage != nullptr && i < storage->disk_busy.size())
       add_own(ResourceKind::disk, storage->disk_busy[i].count(), real.node.storage.places);
     if (const auto per_s = static_cast<double>(real.node.storage.write_bandwidth.count); per_s > 0)

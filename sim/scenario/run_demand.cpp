@@ -78,6 +78,7 @@ void complete_from_served(Demand& ample, const ServedDemand& run) {
   ample.added_bytes_per_day = served.added_bytes_per_day;
   ample.history_days = served.history_days;
   ample.written_bytes_per_s = served.written_bytes_per_s;
+  ample.disk_reserve = served.disk_reserve;
   ample.resident_bytes = served.resident_bytes;
 }
 

@@ -40,6 +40,7 @@ void Scenario::create_system_model() {
   context_->operations = system().operations;
   model_ = system().make(*context_);
   workload_->set_key_exponent(system().key_exponent);
+  cluster.node.system_costs = system().costs;
   cluster.node.apply_database_preset(database_preset_index(system().database));
 }
 

@@ -30,15 +30,15 @@ bool stores_data_in(Limit which, const ClusterConfig& cluster) {
   return which == Limit::disk_size || cluster.node.storage.is_limited_by_memory();
 }
 
-double checked_resident_bytes_of(std::size_t node, Limit which, const ResidentMemory& resident) {
-  const bool counts = which == Limit::memory_size && resident.is_stated;
+double resident_bytes_of(std::size_t node, Limit which, const ResidentMemory& resident) {
+  const bool counts = which == Limit::memory_size;
   return counts && node < resident.bytes_by_node.size() ? resident.bytes_by_node[node] : 0;
 }
 
 double needed_space_of(std::size_t node, Limit which, const ClusterConfig& cluster,
                        const SystemReport& report) {
   return (stores_data_in(which, cluster) ? needed_data_space_of(node, report) : 0) +
-         checked_resident_bytes_of(node, which, report.resident);
+         resident_bytes_of(node, which, report.resident);
 }
 
 /// 0 if it is unlimited.
@@ -46,17 +46,16 @@ Bytes available_space_of(std::size_t node, Limit which, const ClusterConfig& clu
                          const SystemReport& report) {
   const StorageConfig& common = cluster.node.storage;
   if (which == Limit::memory_size) {
-    const bool has_resident = report.resident.is_stated && !report.resident.bytes_by_node.empty();
+    const bool has_resident = !report.resident.bytes_by_node.empty();
     return common.is_limited_by_memory() || has_resident ? common.memory : Bytes{};
   }
   const Bytes own = cluster.class_of_node(node).disk;
   return own.count > 0 ? own : common.disk_size;
 }
 
-ResidentPeak resident_peak_of(const ClusterConfig& cluster, const ResidentMemory& resident) {
+ResidentPeak resident_peak_of(const ResidentMemory& resident) {
   if (resident.bytes_by_node.empty()) return {};
-  return {std::ranges::max(resident.bytes_by_node), resident.subject, resident.setting,
-          resident.is_stated && cluster.node.storage.memory.count > 0};
+  return {std::ranges::max(resident.bytes_by_node), resident.subject};
 }
 
 /// A warning if the data would fit, but overfills a disk that is small for its node's weight.
@@ -120,6 +119,11 @@ bool has_limited_space(const ClusterConfig& cluster) {
                              [](const NodeClassConfig& c) { return c.disk.count > 0; });
 }
 
+bool stores_inserts_by_key(const Scenario& scenario) {
+  const SettingTraits traits = scenario.system_part<DeclaredSettingTraits>().setting_traits();
+  return traits.stores_by_arrival_rate || traits.has_lists_per_key;
+}
+
 double fullest_node_bytes(const SystemReport& report) {
   double fullest = kUnknown;
   for (std::size_t node = 0; node < report.storage_bytes.size(); ++node)
@@ -151,7 +155,7 @@ void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, 
       const auto space =
           static_cast<double>(available_space_of(node, fullest.which, cluster, report).count);
       if (space == 0 || needed_space_of(node, fullest.which, cluster, report) == 0) continue;
-      needed += checked_resident_bytes_of(node, fullest.which, report.resident);
+      needed += resident_bytes_of(node, fullest.which, report.resident);
       available += space;
       if (!stores_data_in(fullest.which, cluster)) continue;
       needed += report.storage_bytes[node];
@@ -162,19 +166,20 @@ void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, 
           demand.history_days, for_history / report.added_bytes_per_s[node] / kSecondsPerDay);
     }
     const bool is_disk = fullest.which == Limit::disk_size;
+    if (is_disk) demand.disk_reserve = cluster.node.storage.disk_reserve;
     demand.resources[is_disk ? ResourceKind::disk_space : ResourceKind::memory_space] = {
         .max = fullest.usage(),
         .mean = ratio(needed, available),
         .without_streaming = fullest.usage()};
   }
-  demand.resident_bytes = resident_peak_of(cluster, report.resident).bytes;
+  demand.resident_bytes = resident_peak_of(report.resident).bytes;
   for (const double per_s : report.added_bytes_per_s)
     demand.added_bytes_per_day = std::fmax(demand.added_bytes_per_day, 0) + per_s * kSecondsPerDay;
 }
 
 InitialSpace initial_space_of(const Scenario& scenario) {
   const SystemReport report = report_at_start(scenario);
-  return {fullest_node_bytes(report), resident_peak_of(scenario.cluster, report.resident)};
+  return {fullest_node_bytes(report), resident_peak_of(report.resident)};
 }
 
 std::vector<Problem> space_warnings(const Scenario& scenario) {
@@ -190,15 +195,6 @@ std::vector<Problem> space_warnings(const Scenario& scenario) {
                         "set data_size"});
   }
   const SystemReport report = report_at_start(scenario);
-  if (const ResidentPeak peak = resident_peak_of(scenario.cluster, report.resident);
-      !peak.is_checked && memory > 0 && peak.bytes > memory) {
-    warnings.push_back(
-        {Problem::Kind::warning, "/cluster/node/memory",
-         fmt::format("a node's {} take about {} by default, more than its {}", peak.subject,
-                     readable_bytes(peak.bytes), readable_bytes(memory)),
-         fmt::format("state {} to judge and size by it", peak.setting), "",
-         Problem::Prediction::lack_of_space});
-  }
   if (const auto small = small_disk_warning(scenario.cluster, report)) warnings.push_back(*small);
   for (const LimitUse& use : space_usage(scenario.cluster, report)) {
     for (const FailedCheck& failed : judge({.limits = {use}}, {}).failed) {

@@ -19,6 +19,9 @@ struct SystemReport;
 /// Whether a disk's size, or the memory of an in-memory database, limits the data of some node.
 bool has_limited_space(const ClusterConfig& cluster);
 
+/// Whether a key stores more the more requests it gets, as a customer does with its orders.
+bool stores_inserts_by_key(const Scenario& scenario);
+
 /// The most data on any node; NaN if the report lacks it.
 double fullest_node_bytes(const SystemReport& report);
 
@@ -32,8 +35,6 @@ void add_space_demand(const ClusterConfig& cluster, const SystemReport& report, 
 struct ResidentPeak {
   double bytes{};
   std::string_view subject{};
-  std::string_view setting{};
-  bool is_checked{};  ///< against the node's memory
 };
 
 struct InitialSpace {

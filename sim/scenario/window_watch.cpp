@@ -63,6 +63,8 @@ void measure_migrations(const Scenario& scenario, const SystemReport& report, Me
     if (operation.stopped_by)
       run.stalled =
           fmt::format("{}, but node {} is down", operation.cause, operation.stopped_by->value);
+    if (operation.pace.new_write_share >= 1)
+      run.stalled = operation.cause + ", but new writes outpace the throttle";
     if (!operation.ideal_fraction) continue;
     run.moved = std::fmax(run.moved, 0) + operation.keys_moved_fraction;
     run.moved_without_large_keys =

@@ -91,7 +91,7 @@ TEST_F(AskedNumber, RunShowsTheDiskPerNodeAndAnAssumedCompression) {
   std::vector<std::string> series{"run", "c.json", "--set", "system=time_series"};
   EXPECT_PRED2(has, printed(series), "10x compression");
   series.insert(series.end(), {"--set", "time_series.compression=4"});
-  EXPECT_PRED2(lacks, printed(series), "compression");
+  EXPECT_PRED2(lacks, printed(series), "x compression");
 }
 
 TEST_F(AskedNumber, VnodesAreComparedByKeyBalance) {

@@ -314,7 +314,7 @@ TEST_F(Doubts, TraceLongerOrShorterThanTheRunGetsAWarning) {
   for (int i = 0; i <= 40'000; ++i) trace << fmt::format("{},k{}\n", 0.002 * i, i % 100);
   trace.close();
   std::ofstream{"c.json"} << R"({ "cluster": { "nodes": 3 }, "workload": { "mix": { "get": 1 },
-    "trace": { "file": "t.csv", "columns": { "time": "time", "key": "key" } } } })";
+    "trace": { "file": "t.csv", "from": "start", "columns": { "time": "time", "key": "key" } } } })";
   const auto warnings = [](const char* duration) {
     return say({"check", "c.json", "--set", fmt::format("duration={}", duration)}).err;
   };

@@ -121,7 +121,7 @@ TEST(Ranking, MaxThroughputIsNullUnlessAnalyticsWindowWritesAreStaggered) {
   const InFreshFolder folder{"bursty_limit"};
   write_atomically("c.json", R"({ "system": "analytics", "duration": "3s", "warmup": "1s",
       "cluster": { "nodes": 5, "node": { "servers": 1 } },
-      "workload": { "arrivals": { "rate": 2000 }, "keys": { "count": 10000 } } })");
+      "workload": { "arrivals": { "rate": 1000 }, "keys": { "count": 10000 } } })");
   const auto limit = [](const std::string& staggered) {
     return nlohmann::json::parse(
                say({"run", "c.json", "--json", "--set", "analytics.staggered=" + staggered}).out)
@@ -302,14 +302,14 @@ TEST(Ranking, DesignThatBreaksALimitComesAfterSloMissesAndBeforeTheBaseline) {
       .design("base", with_partition_guideline(100, 0))
       .design("huge", with_partition_guideline(500, 0x1p33))
       .design("slow", with_partition_guideline(6000, 0))
-      .design("near", with_partition_guideline(1000, 1e9));
+      .design("near", with_partition_guideline(1000, 100e6));
   s.criteria.baseline = {{"/store/placement/strategy", "\"base\""}};
   const Ranking r = rank_designs(s.runs, s.criteria);
   EXPECT_EQ(r.groups[0].order, (std::vector<std::size_t>{3, 2, 1, 0}));
   EXPECT_EQ(disqualification_label(r.flags[1]), "breaks limit");
   EXPECT_EQ(
       s.lines(),
-      (SummaryLines{"Limit broken: huge (largest partition 8.00 GiB > 10x the recommended 100 MB)",
+      (SummaryLines{"Limit broken: huge (largest partition 8.00 GiB > the recommended 100 MB)",
                     "Baseline, not ranked: base (100us)", "SLO missed: slow (p99 6.00ms > 5ms)",
                     "Best by p99: near (1.00ms), the only design that passes"}));
 }
@@ -323,7 +323,7 @@ TEST(Ranking, HasNoWinnerIfAllBreakALimitAndStillReportsTheSlo) {
                     {"/metrics/limits/key_writes/limit", {500}}});
   EXPECT_EQ(s.lines(),
             (SummaryLines{
-                "Limit broken by all: a (largest partition 8.00 GiB > 10x the recommended 100 MB); "
+                "Limit broken by all: a (largest partition 8.00 GiB > the recommended 100 MB); "
                 "b (writes of the hottest partition key 1.00k ops/s > the limit of 500 ops/s)",
                 "SLO missed: b (p99 6.00ms > 5ms)",
                 "No design passes; closest: b (writes of the hottest partition key 1.00k ops/s > "
@@ -335,7 +335,7 @@ TEST(Ranking, ClusterThatBreaksALimitIsNotLargeEnough) {
   s.slo("p99 < 5ms");
   for (const int shards : {2, 4, 8}) {
     const Selection point{{"/cluster/shards", std::to_string(shards)}};
-    s.add(point, with_partition_guideline(1000, 3e9 / shards));
+    s.add(point, with_partition_guideline(1000, 3e8 / shards));
     s.criteria.cores[point] = shards;
   }
   EXPECT_EQ(s.lines().back(),

@@ -93,8 +93,8 @@ TEST(ScatterCost, UnroutedUpdateWritesEachOfItsRows) {
 }
 
 TEST(ScatterCost, EveryShardLooksUpEachPulledAuthor) {
-  const std::string config =
-      config_paying_for({"scan"}, R"({ "system": "feed", "feed": { "fan_out": "read" },
+  const std::string config = config_paying_for({"scan", "multi_scan"},
+                                               R"({ "system": "feed", "feed": { "fan_out": "read" },
     "workload": { "keys": { "count": "10k" }, "mix": { "home": 1 } } })");
   EXPECT_NEAR(mean_cpu_of(config, {"feed.partition_by=tweet"}) /
                   mean_cpu_of(config, {"feed.partition_by=user"}),

@@ -238,15 +238,21 @@ TEST_F(UserQuantities, ImpossibleQuantitiesAreRefused) {
                "keep only two");
 }
 
-TEST_F(UserQuantities, DefaultsThatContradictAnIntervalGetAWarning) {
-  const auto warns = [](const Words& set) {
-    return contradicting_default_warning(load(R"("system": "time_series")", set).points[0].config)
-        .has_value();
+TEST_F(UserQuantities, DevicesWithAnIntervalAreEqualUnlessTheirSkewIsStated) {
+  const auto are_equal = [](const Words& set) {
+    return setting_text(load(R"("system": "time_series")", set).points[0],
+                        "/workload/keys/distribution") == "uniform";
   };
-  EXPECT_TRUE(warns({"interval=10s"}));
-  EXPECT_FALSE(warns({"interval=10s", "zipf=1"}));
-  EXPECT_FALSE(warns({"interval=10s", "devices=2M"}));
-  EXPECT_FALSE(warns({}));
+  EXPECT_TRUE(are_equal({"interval=10s"}));
+  EXPECT_FALSE(are_equal({"interval=10s", "zipf=1"}));
+  EXPECT_TRUE(are_equal({"interval=10s", "devices=2M"}));
+  EXPECT_FALSE(are_equal({}));
+}
+
+TEST_F(UserQuantities, IntervalAndWriteRateGiveTheNumberOfDevices) {
+  const Words set{"interval=10s", "rate=500", R"(mix={ "write": 4, "last": 1 })"};
+  EXPECT_EQ(setting_text(load(R"("system": "time_series")", set).points[0], "/workload/keys/count"),
+            "4000");
 }
 
 TEST_F(UserQuantities, ShortNamesAreDocumentedSettingsAndHideNoOther) {

@@ -264,7 +264,8 @@ TEST(Why, CountsRequestsUnansweredAtTheEnd) {
 TEST(Why, NamesASaturatedConsumerAndAChangeThatRelievesIt) {
   const InFreshFolder folder{"why_consumer"};
   std::ofstream{"c.json"} << R"({ "system": "analytics", "duration": "200ms", "warmup": "50ms",
-    "cluster": { "nodes": 6 }, "workload": { "arrivals": { "rate": "150k/s" }, "mix": { "event": 1 },
+    "cluster": { "nodes": 6, "node": { "service": { "append": "3us" } } },
+    "workload": { "arrivals": { "rate": "150k/s" }, "mix": { "event": 1 },
       "keys": { "count": 1000, "distribution": {
         "hotspot": { "hot_keys": 0.001, "hot_requests": 0.9 } } } } })";
   const Spoken said = say({"why", "c.json", "--json", "--requests", "0"});

@@ -45,6 +45,7 @@ class Checks(CommandTest):
 
     def test_caches_on_nodes_start_warm_until_a_flush(self):
         """A TTL has 20,000 reads of 100 keys, and the window only 100. A hit costs about a tenth of a miss."""
+        cold_start = {"events": [{"at": "0s", "flush_caches": ["all"]}]}
         for system, design, operation, settings in (
                 ("feed", "on read", "user", {"feed.cache": "10s", "users": 100, "follows": 5}),
                 ("video", "global indexes", "tag", {"video.top_refresh": "10s", "videos": "20k", "video.tags": 100}),
@@ -54,7 +55,7 @@ class Checks(CommandTest):
                 config = {"extends": system, "workload": {"rates": {operation: 2000}}}
                 warm, cold, flushed = (
                     self.cell(config, design, challenge, nodes=6, **SHORT, **settings, **own)["hotspot"]["node"]["mean"]
-                    for challenge, own in (("normal", {}), ("normal", {"store.warm_node_caches": False}),
+                    for challenge, own in (("normal", {}), ("normal", cold_start),
                                            ("cache flush", {})))
                 self.assertLess(warm, cold / 2)
                 self.assertLess(warm, flushed / 2)

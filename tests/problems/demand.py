@@ -72,9 +72,10 @@ class Overload(CommandTest):
         self.assertAlmostEqual(demand["peak"], 1, delta=0.01)
 
     def test_overload_by_the_assumed_load_is_named_with_its_factor(self):
-        options = ("run", "kv_store", "--design=ring", "--challenge=normal")
+        """Each core gets 1,140 gets/s of 2.63 ms, and 60 puts/s of 0.92 ms: 305%."""
+        options = ("run", "kv_store", "--design=ring", "--challenge=normal", "--set=cluster.node.service.get=2.6ms")
         self.assertRegex(self.words(*options, nodes=3), r"Assumed load .* (29|30|31)\d% of this cluster's CPU")
-        self.assertNotIn("Assumed load", self.words(*options, nodes=3, rate="36k"))
+        self.assertNotIn("Assumed load", self.words(*options, nodes=3, rate="3.6k"))
 
 
 class PlainRun(CommandTest):

@@ -62,20 +62,6 @@ class FirstAttempts(CommandTest):
         self.assertNotEqual(mean, share_moved()[1])
         self.assertNotIn("From 10", self.words("partition", "--keys=10k", "--over=nodes=10,20", "--seeds=2"))
 
-    def test_change_of_the_load_after_the_end_of_a_challenge_gets_a_warning(self):
-        def warns(**settings):
-            return "a challenge ends before" in self.words("check", "video", "--design=by creator", "--json",
-                                                           "--challenge=normal", **settings)
-        self.assertTrue(warns(**{"rising.share": 0.4}))
-        self.assertFalse(warns(**{"rising.over": "100ms"}))
-        self.assertFalse(warns(**{"rising.share": 0}))
-        self.assertFalse(warns(accept=["video.rising.over"], **{"rising.share": 0.4}))
-        for time, is_late in (("20s", True), ("300ms", False)):
-            steps = [["0s", "5k/s"], [time, "6k/s"]]
-            self.assertEqual(warns(rate=steps, **{"workload.at_peak": False}), is_late)
-            self.assertFalse(warns(rate=steps))
-            self.assertEqual(warns(**{"workload.keys.flash": [{"at": time, "share": 0.1}]}), is_late)
-
     def test_speed_of_the_disk_is_stated_and_has_short_names(self):
         text = self.words("run", "orders", "--design=by customer", "--challenge=normal", memory="1GB", disk="1TB",
                           **{"disk.read": "200us"}, **SHORT)

@@ -112,7 +112,7 @@ class Errors(CommandTest):
         self.assertEqual((cell["failure"], cell["peak_resource"]), ("overload", "key_rate"))
 
     def test_all_error_rates_cover_the_same_requests(self):
-        cell = self.cell("time_series", "device", nodes=6, database="prometheus")
+        cell = self.cell("time_series", "device", nodes=6, devices="100k", database="prometheus")
         rate = cell["challenge"]["error_fraction"]
         self.assertGreater(rate, 0.01)
         self.assertEqual(cell["requests"]["latency_us"]["never_fraction"], rate)

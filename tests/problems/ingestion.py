@@ -111,13 +111,11 @@ class Costs(CommandTest):
 
 
 class Sizes(CommandTest):
-    def test_series_fail_a_design_only_if_their_size_is_stated(self):
+    def test_series_fail_a_design_at_their_default_or_stated_size(self):
         """Each node has 30,000 series: 93 MB at the default size."""
         config = ingest("time_series", {"write": 100}, seconds=1)
-        self.assertEqual(self.cell(config, "plain", memory="80MB")["challenge"]["holds"], 1)
-        self.assertIn("active series", self.words("run", config, memory="80MB") + self.notes)
-        for memory, holds in (("80MB", 0), ("150MB", 1)):
-            cell = self.cell(config, "plain", memory=memory, series_memory="3.1kB")
+        for memory, stated, holds in (("80MB", {}, 0), ("150MB", {}, 1), ("80MB", {"series_memory": "2kB"}, 1)):
+            cell = self.cell(config, "plain", memory=memory, **stated)
             self.assertEqual(cell["challenge"]["holds"], holds)
 
     def test_compression_divides_the_events_but_not_a_stated_size(self):
@@ -129,8 +127,8 @@ class Sizes(CommandTest):
 
     def test_feed_entries_take_their_size(self):
         def stored(size):
-            return 30 * self.cell("feed", "on write", entry_size=size, timeline_length=10, users="20k", follows=50,
-                                  **SHORT)["hotspot"]["storage"]["mean"]
+            return 6 * self.cell("feed", "on write", entry_size=size, timeline_length=10, users="20k", follows=50,
+                                 **SHORT)["hotspot"]["storage"]["mean"]
         self.assert_within(stored("120B") - stored("20B"), 3 * 20000 * 10 * 100, 0.02)
 
 

@@ -126,7 +126,7 @@ class Limits(CommandTest):
         config = {"system": "time_series", "cluster": {"nodes": 3, "node": {"cores": 1, "disk": "10GB"}},
                   "time_series": {"devices": "5k", "interval": "10s", "retention": "1000000s",
                                   "partition_by": "device"},
-                  "workload": {"mix": {"write": 1}, "value_size": "100B", "history": {"follows_skew": True}}}
+                  "workload": {"mix": {"write": 1}, "value_size": "100B"}}
         design = self.design(config, "--seeds=2", "-q")
         self.assertTrue(950 <= design["rate_per_s"]["value"] <= 1000, design["rate_per_s"])
         self.assertGreater(self.design(config, "--seeds=2", "-q", disk="10TB")["rate_per_s"]["value"], 2000)

@@ -73,15 +73,13 @@ class Machines(CommandTest):
 
     def test_size_that_space_limits_gives_the_nodes_with_a_reserve_for_compaction(self):
         text = self.size("kv_store", "ring", product="cassandra", rate="1k", data_size="40TB", disk="4TB", vnodes=256)
-        # 40 TB take 12.5 disks at 80%, and 20 at 50%; three zones round up.
-        self.assertRegex(text, "on 15 nodes .* Compaction about 21 nodes leave the 50% of each disk")
+        # 40 TB take 20 disks at 50%; the fullest node and three zones add to that.
+        self.assertRegex(text, "on 2[14] nodes .* keeps 50% of each disk free")
         self.assertNotIn("Accuracy", text)
 
-    def test_default_memory_of_series_warns_and_a_stated_one_fails(self):
+    def test_series_beyond_the_memory_fail_at_their_default_or_stated_size(self):
         settings = SHORT | {"memory": "20MB", "time_series.preset": "mimir", "nodes": 6, "devices": "10k"}
-        self.assertTrue(self.cell("time_series", "device", **settings)["challenge"]["holds"])
-        self.assertIn("active series take about",
-                      self.words("run", "time_series", "--design=device", "--challenge=normal", **settings))
+        self.assertFalse(self.cell("time_series", "device", **settings)["challenge"]["holds"])
         # 100,000 series with three replicas on six nodes.
         result = self.result("time_series", "device", **settings, **{"time_series.series_memory": "1kB"})
         self.assertFalse(result["metrics"]["challenge"]["holds"])

@@ -116,7 +116,8 @@ class NewWrites(MoveTest):
         self.assertIn("the join never ends", self.words("run", GROWS, *JOIN, "--quiet", "--out=r", **settings))
         self.assertRegex(self.words("run", GROWS, *JOIN, "--out=r", **settings), r"14\.\d%, never ends")
         cell = self.cell(GROWS, "plain", "join", slo=["rebalance.join.time_s < 30d"], **settings)["challenge"]
-        self.assertEqual(cell["failure"], "bound")
+        self.assertEqual(cell["failure"], "stalled_migration")
+        self.assertIn("bound", cell["failures"])
 
 
 class Warnings(CommandTest):

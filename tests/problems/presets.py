@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Goal: each database preset follows its source, and states the error that docs/reality.md reports. Method: small runs
 under seed 1. Each tolerance is at least four standard errors, so false positives are negligible."""
+import json
 import pathlib
 import re
 import sys
@@ -64,13 +65,14 @@ class Costs(PresetTest):
             extra_us = self.cpu_us(preset, "put", "257KiB") - self.cpu_us(preset, "put", "1KiB")
             self.assert_within(extra_us / 256, record_costs.costs_of(preset)["write_kib"], 0.05)
 
-    def test_vitess_pays_for_tablets_only_in_problems(self):
+    def test_vitess_pays_for_tablets_except_in_a_table(self):
         self.assertEqual(self.node_of("kv_store", product="vitess")["database"], "vitess")
         self.assertEqual(self.node_of("kv_store", product="vitess", database="redis")["database"], "redis")
         plain = {"product": "vitess", "duration": "100ms", "warmup": "0s", "workload": {"arrivals": {"rate": 100}}}
         table = {"system": "table", "product": "vitess", "workload": plain["workload"], "designs": {"plain": {}},
                  "challenges": {"normal": {}}, "rank_by": "p99", "show": ["requests.goodput_per_s"]}
-        self.assertIn("borrowed from postgresql", self.words("run", plain))
+        result = json.loads(self.say("run", plain, "--json"))
+        self.assertEqual(result["config"]["cluster"]["node"]["database"], "vitess")
         self.assertEqual(self.node_of(table, "plain")["database"], "postgresql")
 
 
@@ -86,7 +88,7 @@ class Space(PresetTest):
         for product, reserve in (("cassandra", "50%"), ("scylladb", "30%")):
             text = self.words("capacity", "kv_store", "--fewest-nodes", "--quick", "--design=ring",
                               "--challenge=normal", product=product, rate=100, data_size="10TB", disk="1TB", **SHORT)
-            self.assertIn(f"the {reserve} of each disk that the {product} manual keeps free", text)
+            self.assertIn(f"keeps {reserve} of each disk free", text)
 
 
 class KnownErrors(PresetTest):

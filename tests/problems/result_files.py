@@ -43,7 +43,8 @@ class Reruns(FolderTest):
 class Columns(FolderTest):
     def test_overloaded_first_design_moves_no_column(self):
         options = ["--challenge=normal", "--challenge=zone outage", "--design=on read", "--design=on write"]
-        overloaded, ample = (self.headers(*options, config="feed", product="cassandra", users="20k", cores=cores)
+        overloaded, ample = (self.headers(*options, config="feed", product="cassandra", users="20k", cores=cores,
+                                          nodes=30, rate="2k")
                              for cores in (1, 32))
         self.assertEqual(overloaded, ample)
 

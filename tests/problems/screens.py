@@ -76,7 +76,8 @@ class Screens(CommandTest):
         self.assertRegex(screen, r"plain( +52%(¹|\^1)){5}\n  (¹|\^1) disk space\n")
 
     def test_assumed_load_is_named_in_a_selection_without_normal_load(self):
-        self.assertIn("Assumed load", self.words("run", "kv_store", "--design=ring", "--challenge=join", nodes=6))
+        options = ("run", "kv_store", "--design=ring", "--challenge=join")
+        self.assertIn("Assumed load", self.words(*options, nodes=6, **{"cluster.node.service.get": "2ms"}))
 
     def test_suggested_command_and_sizes_are_in_the_users_terms(self):
         words = self.words("run", PROBLEM, "--over=strategy=modulo,ring", nodes=1, disk="4TB", rate="5k")

@@ -29,7 +29,8 @@ CPU_BOUND = {
     "time_series": ("device", {"recent": 5000}, {"devices": "290k"},
                     29000 * 3 * (49 + 375 * 160 / KIB) + 5000 * (183 + 30 * 0.096)),
     # A timeline reads a page of 20 tweets from each followee.
-    "feed": ("on read", {"home": 2200}, {"follows": 20}, 2200 * (20 + 20 * (150 + 20 * (1 + 10 * 300 / KIB)))),
+    "feed": ("on read", {"home": 2200}, {"follows": 20, "database": "cassandra"},
+             2200 * (20 + 20 * (150 + 20 * (1 + 10 * 300 / KIB)))),
     "video": ("by video", {"get": 14000, "upload": 2000}, {},
               14000 * (20 + 500 + 3 * 10) + 2000 * (20 + 3 * (250 + 3 * 50))),
     # A consumer reads each event once, and writes a sum for each of 1,000 clients twice per second. Each of up

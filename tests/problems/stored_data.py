@@ -15,7 +15,8 @@ class StoredData(CommandTest):
     def stored(self, system, challenge="normal", design=None, **settings):
         """The total bytes, and those of the fullest node."""
         metrics = self.cell(system, design or DESIGNS[system], challenge, **(SHORT | {"rate": 200} | settings))
-        return sum(metrics["hotspot"]["storage"]["loads"]), metrics["challenge"]["fullest_node_bytes"]
+        total = sum(filter(None, metrics["hotspot"]["storage"]["loads"]))
+        return total, metrics["challenge"]["fullest_node_bytes"]
 
     def test_last_node_of_a_zone_stores_a_whole_copy_after_a_leave(self):
         for system in DESIGNS:
@@ -28,12 +29,12 @@ class StoredData(CommandTest):
     def test_only_records_that_accumulate_follow_the_skew(self):
         for system in DESIGNS:
             with self.subTest(system=system):
-                total, fullest = self.stored(system, data_size="1PB", largest={"share": 0.3})
+                total, fullest = self.stored(system, data_size="1PB", largest={"share": 0.3}, nodes=30)
                 self.assert_within(total, 1000 * TB, 0.03)
                 if system in ACCUMULATING:
                     self.assert_within(fullest, total / 3 * (0.3 + 0.7 / 10), 0.1)
                 else:
-                    self.assert_within(fullest, self.stored(system, data_size="1PB")[1], 0.001)
+                    self.assert_within(fullest, self.stored(system, data_size="1PB", nodes=30)[1], 0.001)
 
     def test_salts_and_splits_spread_a_large_key(self):
         for system, design in (("time_series", "device, salts"), ("analytics", "client, salts"),

@@ -57,6 +57,7 @@ def draw_problem(rng, only):
     names = list(problem["challenges"])
     challenge = only.challenge or rng.choices(names, [1 if n in COMMON_CHALLENGES else 3 for n in names])[0]
     config = {"extends": system, "expect": [], "seed": rng.randrange(1, 1000),
+              "workload": {"rate_factor": 1},
               "cluster": {"nodes": 3 * rng.randint(2, 20), "node": {"cores": 2 ** rng.randint(0, 5)}}}
     if product := rng.choice(PRODUCTS):
         config["product"] = product

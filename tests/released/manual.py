@@ -23,6 +23,8 @@ CONTINUES = {"reports.md": "tutorial.md"}  # a page that uses the files of anoth
 # Commands with placeholders, or that need the reader's database or source code.
 NOT_RUNNABLE = re.compile(r"\b(CONFIG|FILE|SYSTEM|exports|skewed)\b")
 SIMULATES = re.compile(r"shardsim (run|sweep|capacity|partition) ")
+# The upgrade step of CHANGELOG.md is to remove these.
+REMOVED_SETTINGS = re.compile(r'(,\s*)?"(follows_skew|sizing_guide)": true')
 READERS_FILES = {
     "ids.txt": "".join(f"id{i}\n" for i in range(100)),
     "keys.txt": "".join(f"key{i}\n" for i in range(100)),
@@ -106,6 +108,7 @@ def check_configs(release, folder):
     for path in sorted((release / "configs").glob("*/*.json")):
         now = ROOT / path.relative_to(release)
         if not now.exists() or now.read_bytes() != path.read_bytes():
+            path.write_text(REMOVED_SETTINGS.sub("", path.read_text()))
             yield from failure(["shardsim", "check", path], folder)
 
 
@@ -156,8 +159,8 @@ def main():
     with tempfile.TemporaryDirectory() as temporary:
         release = Path(temporary, "release")
         release.mkdir()
-        assert not failure(f"git archive {RELEASE} README.md docs configs python/examples tests/python tests/install |"
-                           f" tar -x -C '{release}'", ROOT)
+        assert not failure(f"git archive {RELEASE} README.md docs configs python/examples tests/python tests/install"
+                           f" workloads/data | tar -x -C '{release}'", ROOT)
         for part in sys.argv[2:] or PARTS:
             Path(temporary, part).mkdir()
             failures += PARTS[part](release, Path(temporary, part))

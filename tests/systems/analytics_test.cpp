@@ -380,7 +380,8 @@ TEST(Analytics, AlignedPaneWritesBurstEachSecondAndRaiseIngestP99ByPredictedQueu
     const double clients = exponent == 0 ? 2000 : 1000;
     const Json m = metrics_of("analytics", "",
                               fmt::format(R"("duration": "41s", "warmup": "1s",
-        "cluster": {{ "nodes": 12 }}, "workload": {{ "arrivals": {{ "rate": "5k/s" }},
+        "cluster": {{ "nodes": 12, "node": {{ "service": {{ "append": "3us" }} }} }},
+        "workload": {{ "arrivals": {{ "rate": "5k/s" }},
           "keys": {{ "count": {}, "distribution": {{ "zipf": {} }} }},
           "value_size": "200B", "mix": {{ "event": 1 }} }})",
                                           clients, exponent));

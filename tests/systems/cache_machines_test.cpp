@@ -27,7 +27,7 @@ constexpr const char* kConfig = R"({
   "cluster": { "nodes": 3, "node": { "cores": 16 }, "failure_detection": "100ms",
                "network": { "jitter": "0s" } },
   "store": { "caches": { "count": 3, "cores": 1 },
-             "mitigations": [{ "kind": "front_cache", "ttl": "1h", "entries": 10000 }] },
+             "mitigations": [{ "kind": "front_cache", "ttl": "1h", "entries": 10000, "warm": false }] },
   "workload": { "arrivals": { "rate": 2000 }, "value_size": "100B", "mix": { "get": 1 },
                 "keys": { "count": 20, "distribution": "uniform" } } })";
 constexpr const char* kHits = "/mitigations/front_cache/hit_ratio";

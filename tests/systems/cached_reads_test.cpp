@@ -128,7 +128,7 @@ class CachedTimeline : public testing::Test {
  protected:
   static Json run_feed(const char* fan_out, const char* cache_settings) {
     return run({"system=feed", fmt::format("feed.fan_out={}", fan_out), "workload.keys.count=100",
-                R"(workload.mix={ "home": 1 })", "warmup=0s", "duration=1s",
+                R"(workload.mix={ "home": 1 })", "warmup=0s", "duration=1s", "database=cassandra",
                 fmt::format(R"(store.mitigations=[
                     {{ "kind": "front_cache", "table": "tweets", "ttl": "1h", "entries": 10000 {} }},
                     {{ "kind": "coalescing", "table": "tweets" }}])",
@@ -137,19 +137,19 @@ class CachedTimeline : public testing::Test {
 };
 
 TEST_F(CachedTimeline, FetchesEachTweetOrPageOnce) {
-  const Json pushed = run_feed("write", "");
+  const Json pushed = run_feed("write", R"(, "warm": false)");
   const double timelines = pushed["requests"]["completed"];
   EXPECT_GT(pushed["mitigations"]["front_cache"]["reads"], 10 * timelines);
   EXPECT_LE(pushed["mitigations"]["coalescing"]["misses"], 100 * 20);
   EXPECT_GT(pushed["mitigations"]["coalescing"]["coalesced"], 0);
-  const Json pulled = run_feed("read", "");
+  const Json pulled = run_feed("read", R"(, "warm": false)");
   EXPECT_LE(pulled["mitigations"]["coalescing"]["misses"], 100);
   EXPECT_GT(pulled["mitigations"]["coalescing"]["misses"], 0);
   EXPECT_EQ(pulled["requests"]["failed"]["total"], 0);
 }
 
 TEST_F(CachedTimeline, StartsWithItsTweetsInAWarmCache) {
-  EXPECT_EQ(hit_ratio(run_feed("write", R"(, "warm": true)")), 1);
+  EXPECT_EQ(hit_ratio(run_feed("write", "")), 1);
 }
 
 TEST(WarmCache, HasTheSteadyStateHitRatioFromTheStart) {
@@ -183,13 +183,11 @@ TEST(WarmCache, StartsOnEverySystem) {
   }
 }
 
-TEST(WarmCache, IsRefusedIfItWouldTakeMinutes) {
-  const ConfigFile config = config_from_text(
-      R"({ "system": "feed", "feed": { "fan_out": "write", "partition_by": "tweet" },
-    "workload": { "arrivals": { "rate": "30k/s" } }, "store": { "mitigations": [
-      { "kind": "front_cache", "entries": "1M", "ttl": "600s", "warm": true }] } })",
-      "c.json", {}, built_in());
-  EXPECT_THROW(run_scenario(config.scenario(0)), UsageError);
+TEST(WarmCache, CountsAsFillingIfWarmingItWouldTakeMinutes) {
+  const Json metrics =
+      run({front_cache(R"("ttl": "1d", "entries": "2M")"), "workload.keys.count=1B",
+           "cluster.topology.zones=3", "warmup=0s", "duration=100ms"});
+  EXPECT_GT(metrics["mitigations"]["front_cache"]["cold_misses"], 100);
 }
 
 TEST(CacheInvalidation, ByTtlKeepsAKeyWithManyWrites) {

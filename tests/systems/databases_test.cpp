@@ -33,10 +33,17 @@ TEST(Databases, PresetFillsUnsetServiceTimes) {
 
 TEST(Databases, EachSystemHasItsOwnDefaultPreset) {
   EXPECT_EQ(costs_in("").get.mean(), 190us);
-  EXPECT_EQ(costs_in("", "time_series").scan_row.mean(), 12ns);
-  EXPECT_EQ(costs_in("", "orders").put.mean(), 142us);
-  EXPECT_EQ(costs_in("", "analytics").append.mean(), 3us);
-  EXPECT_EQ(costs_in(R"("database": "cassandra")", "orders").put.mean(), 250us);
+  EXPECT_EQ(costs_in("", "time_series").scan_row.mean(), 96ns);
+  EXPECT_EQ(costs_in("", "feed").multi_put.mean(), 1700ns);
+  EXPECT_EQ(costs_in("", "video").get.mean(), 500us);
+  EXPECT_EQ(costs_in("", "analytics").append.mean(), 200us);
+  EXPECT_EQ(costs_in(R"("database": "cassandra")", "video").get.mean(), 190us);
+}
+
+TEST(Databases, AnOrderIsThreeStatementsUnlessItsTimeIsStated) {
+  EXPECT_EQ(costs_in("", "orders").put.mean(), 3 * 142us);
+  EXPECT_EQ(costs_in(R"("database": "cassandra")", "orders").put.mean(), 3 * 250us);
+  EXPECT_EQ(costs_in(R"("service": { "put": "1ms" })", "orders").put.mean(), 1ms);
 }
 
 TEST(Databases, PresetSetsCommitLogCostsOnlyIfLogIsEnabled) {

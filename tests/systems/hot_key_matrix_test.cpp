@@ -75,7 +75,7 @@ constexpr std::array kTables{
 std::string config_of(const HotTable& row, const std::string& store, const std::string& mix) {
   return fmt::format(
       R"({{ "system": "{}", {} "duration": "4s", "warmup": "2s",
-      "cluster": {{ "nodes": {}, "topology": {{ "zones": 1 }}, "node": {{ "cores": 64 }} }},
+      "cluster": {{ "nodes": {}, "topology": {{ "zones": 1 }}, "node": {{ "cores": 64 {} }} }},
       "store": {{ {} "replication": {{ "replicas": 1 }} {} }},
       "clients": {{ "retries": 0 }},
       "workload": {{ "arrivals": {{ "rate": {} }}, "value_size": "512B", "mix": {{ {} }},
@@ -84,6 +84,9 @@ std::string config_of(const HotTable& row, const std::string& store, const std::
       row.system,
       row.settings == nullptr ? "" : fmt::format(R"("{}": {{ {} }},)", row.system, row.settings),
       kNodes,
+      std::string_view{row.system} == "video"
+          ? R"(, "service": { "get": { "exponential": "190us" } })"
+          : "",
       store.starts_with(R"("placement")")
           ? ""
           : R"("placement": { "strategy": "ring", "virtual_nodes": 256 },)",

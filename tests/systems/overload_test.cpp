@@ -19,7 +19,7 @@ struct Writes {
   const char* system;
   const char* own;
   const char* operation;
-  const char* node{R"({ "servers": 1 })"};
+  const char* node{R"({ "servers": 1, "database": "cassandra" })"};
 };
 class OverloadOfWrites : public testing::TestWithParam<std::tuple<Writes, const char*>> {};
 INSTANTIATE_TEST_SUITE_P(
@@ -27,7 +27,8 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Combine(
         testing::Values(Writes{"kv_store", "", "put"},
                         Writes{"orders", "", "place",
-                               R"({ "servers": 1, "database": "cassandra" })"},
+                               R"({ "servers": 1, "database": "cassandra",
+                                    "service": { "put": { "exponential": "250us" } } })"},
                         Writes{"feed", R"("feed": { "fan_out": "read" },)", "post"},
                         Writes{"video", "", "upload"}, Writes{"time_series", "", "write"},
                         // Nearly every event also causes a dashboard write, and those come in one

@@ -175,12 +175,13 @@ TEST(TimeSeries, RetentionWithoutTimeBlocksRewritesAllData) {
   const Json m = metrics_of("time_series",
                             R"("partition_by": "device", "blocks": false, "purge_every": "1h",
                                "retention": "24h", "history": "24h", "across": "24h")",
-                            R"("duration": "10s", "warmup": "2s", "cluster": { "nodes": 6 },
-      "workload": { "arrivals": { "rate": "100/s" }, "keys": { "count": "10k" },
+                            R"("duration": "10s", "warmup": "2s",
+      "cluster": { "nodes": 6, "node": { "database": "prometheus" } },
+      "workload": { "arrivals": { "rate": "100/s" }, "keys": { "count": "10k", "distribution": "uniform" },
                     "value_size": "1600B", "mix": { "write": 1 } })");
-  // Each device has 5,760 writes of 160 bytes on three replicas: 27.6 GB in total, of which 7.7 MB
-  // are rewritten per second. Each of the 24 cores may be one 64 KiB slice ahead or behind.
-  const double bytes = 1e4 * 5760 * 160 * 3 / 3600 * 8;
+  // A day has 8.64M writes of 160 bytes on three replicas: 4.1 GB in total, of which 1.2 MB are
+  // rewritten per second. Each of the 24 cores may be one 64 KiB slice ahead or behind.
+  const double bytes = 8.64e6 * 160 * 3 / 3600 * 8;
   EXPECT_NEAR(m["time_series"]["rewritten_bytes"].get<double>(), bytes, 24 * 65'536);
   // Reading a point of 1.6 bytes takes 12 ns, as in a query, and writing a KiB 50 us. The result
   // has six digits.
@@ -191,7 +192,8 @@ TEST(TimeSeries, RetentionWithoutTimeBlocksRewritesAllData) {
 
 TEST(TimeSeries, DownsamplesDataPointsOnEveryReplica) {
   const Json m = metrics_of("time_series", R"("roll_ups": ["1m", "5m"], "compression": 10)",
-                            R"("duration": "5s", "cluster": { "nodes": 6 },
+                            R"("duration": "5s",
+      "cluster": { "nodes": 6, "node": { "database": "prometheus" } },
       "workload": { "arrivals": { "process": "constant", "rate": "2k/s" },
                     "keys": { "count": "10k", "distribution": "uniform" }, "value_size": "1600B",
                     "mix": { "write": 1 } })");
@@ -299,8 +301,8 @@ TEST(TimeSeries, WarnsIfSettingsMakeLateDataMergeCostUnrealistic) {
       std::string::npos);
   EXPECT_NE(
       warnings_for("5s", "750000", "0.1")
-          .find("/time_series/interval: the stored data assumes 750k devices that write every 15s, "
-                "or 50.0k writes/s, but clients send 5.00k writes/s; 150s matches that rate"),
+          .find("/time_series/interval: 750k devices that write every 15s send 50.0k writes/s, but "
+                "the workload has 5.00k writes/s; 150s matches that rate"),
       std::string::npos);
   // Without late points, stored data is never rewritten, so its volume does not matter.
   EXPECT_EQ(warnings_for("0s", "750000", "0").find("/time_series/interval"), std::string::npos);

@@ -393,10 +393,10 @@ TEST(TableAgainstOrders, GenericTableMatchesMaxThroughputOfOrdersSystemForEachSh
     }
     return all;
   };
-  const std::vector<double> orders =
-      max_throughputs("orders/which_key_for_orders.json",
-                      {"product=vitess", "orders.recent_orders=1000", "orders.past_orders=1000",
-                       "workload.scan_length=10", "orders.range_orders=1"});
+  const std::vector<double> orders = max_throughputs(
+      "orders/which_key_for_orders.json",
+      {"product=vitess", "database=postgresql", "orders.recent_orders=1000",
+       "orders.past_orders=1000", "workload.scan_length=10", "orders.range_orders=1"});
   const std::vector<double> table =
       max_throughputs("table/orders_as_a_table.json",
                       {"table.queries.get.recent=1000", "table.queries.update.recent=1000",

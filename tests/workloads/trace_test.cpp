@@ -200,7 +200,8 @@ TEST(Trace, JitteredWholeSecondArrivalsReproduceMm1Latency) {
     text += fmt::format("{},a\n", static_cast<int>(at));
   }
   const Folder folder;
-  const auto w = make(trace_section(folder.file("t.csv", text), kNamedColumns));
+  const auto w =
+      make(trace_section(folder.file("t.csv", text), kNamedColumns + R"(, "from": "start")"));
   // The test ignores the last few of about 400,000 Poisson arrivals; the bound is 15 sigma.
   constexpr std::size_t kRequests = 390'000;
   const std::vector<double> starts = times_s(requests(*w, kRequests));
@@ -603,8 +604,9 @@ TEST(Trace, ContentHashIsXxh64OfTheFile) {
 }
 
 TEST(Trace, ReplaysTheBundledFlightsData) {
-  const auto w = make(trace_section(source_path("workloads/data/us_flights_2001q1.csv"),
-                                    R"("columns": { "time": "time_s", "key": "origin" })"));
+  const auto w =
+      make(trace_section(source_path("workloads/data/us_flights_2001q1.csv"),
+                         R"("columns": { "time": "time_s", "key": "origin" }, "from": "start")"));
   EXPECT_EQ(w->key_count(), 220);
   EXPECT_NEAR(w->popularity().request_share_of_top_keys(1), 0.055, 5e-4);
   const std::vector<Request> all = requests(*w, 30'000);

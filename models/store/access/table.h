@@ -63,13 +63,16 @@ class Table {
   /// Between begin_batch() and send_batches(), gets and puts to the same node, or partition, are
   /// batched into one message; see SharedMessages. Batches may nest: the outermost send_batches()
   /// sends them, and returns the number of partitions that they access.
-  void begin_batch() {
+  void begin_batch(std::uint32_t max_records_per_message = UINT32_MAX) {
     if (batch_depth_++ > 0) return;
     ++batch_number_;
     partition_count_ = 0;
-    replication_->message_batcher().begin_batch();
+    replication_->message_batcher().begin_batch(max_records_per_message);
   }
   std::uint32_t send_batches();
+  std::size_t unsent_message_count() {
+    return replication_->message_batcher().unsent_message_count();
+  }
 
   /// Reads the rows of several records, at the configured consistency. What `query` refers to is
   /// read before the task suspends.

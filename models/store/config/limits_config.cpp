@@ -47,10 +47,11 @@ void LimitsConfig::describe(Fields& settings) {
   settings.field("partition_size", partition_size,
                  "Hard limit on the size of the records with one partition key. 0: none.");
   settings.field("recommended_partition_size", recommended_partition_size,
-                 "Guideline for that size: a larger partition gets a warning, and one over ten "
-                 "times as large breaks the limit. 0: none.");
+                 "The size that the product's manual recommends to stay below; a larger partition "
+                 "breaks the limit. 0: none.");
   settings.field("recommended_node_size", recommended_node_size,
-                 "The same kind of guideline for the mean data per node. 0: none.");
+                 "Guideline for the mean data per node: more gets a warning, and ten times as much "
+                 "breaks the limit. 0: none.");
   settings.field("key_reads", key_reads,
                  "Hard limit on the reads per second of one partition key. 0: none.", kAnyRate);
   settings.field("key_writes", key_writes,
@@ -94,7 +95,7 @@ std::vector<LimitUse> LimitsConfig::usage(const PartitionKeyExtremes& keys, Rate
   return all;
 }
 
-std::vector<Problem> exceeded_limit_warnings(const std::vector<LimitUse>& usage, bool enforced) {
+std::vector<Problem> exceeded_limit_warnings(const std::vector<LimitUse>& usage) {
   std::vector<Problem> warnings;
   std::string_view last_subject;
   for (const LimitUse& use : usage) {
@@ -107,11 +108,8 @@ std::vector<Problem> exceeded_limit_warnings(const std::vector<LimitUse>& usage,
                                            : text_of(Bytes{static_cast<std::int64_t>(use.limit)});
     warnings.push_back(
         {Problem::Kind::warning, fmt::format("/store/limits/{}", kind.name),
-         fmt::format("{}: {}, {:.1f} times the {} {}{}", kind.subject, value, use.value / use.limit,
-                     kind.is_guideline ? "recommended" : "limit of", limit,
-                     use.disqualifies() && !enforced
-                         ? ", which the ranking ignores unless the config names its /product"
-                         : ""),
+         fmt::format("{}: {}, {:.1f} times the {} {}", kind.subject, value, use.value / use.limit,
+                     kind.is_guideline ? "recommended" : "limit of", limit),
          remedy_for_exceeded_limit(use.which)});
   }
   return warnings;

@@ -45,6 +45,6 @@ struct LimitsConfig {
 };
 
 /// A warning for each limit that is exceeded; of two on the same subject, only the first.
-std::vector<Problem> exceeded_limit_warnings(const std::vector<LimitUse>& usage, bool enforced);
+std::vector<Problem> exceeded_limit_warnings(const std::vector<LimitUse>& usage);
 
 }  // namespace shardsim

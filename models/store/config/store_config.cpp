@@ -183,11 +183,6 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
                  "at once. Otherwise they time out, as after a power loss.");
   if (cluster.routers.is_on())
     settings.without_effect("connection_resets", "clients see only routers (/cluster/routers)");
-  if (settings.challenge_start()) warm_node_caches = true;
-  settings.field(
-      "warm_node_caches", warm_node_caches,
-      "The caches on nodes (feed.cache, analytics.cache, video.top_refresh) start with the entries "
-      "that the mean rate keeps in them, except under a trace. True in a challenge.");
   settings.field("limits", limits, "Limits on the size and request rate of a partition key.");
   // Choosing a planner stands for running the product's reassignment tool.
   const bool keeps_data = (named_product_ != nullptr && named_product_->joins_move_nothing) ||

@@ -197,7 +197,6 @@ class StoreConfig {
   Subrequests subrequests{Subrequests::per_node};
   LimitsConfig limits{};
   bool connection_resets{};
-  bool warm_node_caches{};
   bool has_planner_plugins{};  ///< whether any is registered; set it before describe()
 
   /// The file that lists the shards of an existing cluster.

@@ -14,23 +14,11 @@ void SharedMessages::Slot::wait(std::coroutine_handle<> process) {
 }
 
 bool SharedMessages::can_join_batch(const Message& batch, const ReplicaRequest& request,
-                                    const Durations& service_times) {
+                                    const Durations& service_times) const {
   return batch.request.from == request.from &&
          batch.request.draws.request == request.draws.request &&
-         batch.request.draws.attempt == request.draws.attempt && batch.cost == &service_times;
-}
-
-SharedMessages::Message* SharedMessages::find_open_batch(const ReplicaRequest& request,
-                                                         const Durations& service_times,
-                                                         std::uint16_t core,
-                                                         PartitionId partition) const {
-  Message* batch = unsent_;
-  while (batch != nullptr &&
-         !(batch->request.to == request.to && batch->core == core &&
-           batch->partition == partition && can_join_batch(*batch, request, service_times))) {
-    batch = batch->next;
-  }
-  return batch;
+         batch.request.draws.attempt == request.draws.attempt && batch.cost == &service_times &&
+         batch.request.records + request.records <= max_records_;
 }
 
 SharedMessages::Slot SharedMessages::reserve_batch_slot(const ReplicaRequest& request,
@@ -39,13 +27,15 @@ SharedMessages::Slot SharedMessages::reserve_batch_slot(const ReplicaRequest& re
                                                         bool replicates) {
   const std::size_t node = request.to.index();
   if (node >= open_batches_.size()) open_batches_.resize(node + 1);
-  Message*& message = open_batches_[node];
+  Message* message = open_batches_[node];
   std::uint16_t core = Node::Job::kAnyCore;
   PartitionId partition{};
   if (has_shard_per_core_ || shards_.has_subrequest_per_partition()) [[unlikely]] {
     if (has_shard_per_core_) core = shards_.core_of(request.to, key);
     if (shards_.has_subrequest_per_partition()) partition = shards_.route(key).partition;
-    message = find_open_batch(request, service_times, core, partition);
+    while (message != nullptr && !(message->core == core && message->partition == partition &&
+                                   can_join_batch(*message, request, service_times)))
+      message = message->earlier_of_node;
   }
   if (message != nullptr && can_join_batch(*message, request, service_times)) {
     message->request.size += request.size;
@@ -58,9 +48,16 @@ SharedMessages::Slot SharedMessages::reserve_batch_slot(const ReplicaRequest& re
   message->replicates = replicates;
   message->core = core;
   message->partition = partition;
+  message->earlier_of_node = std::exchange(open_batches_[node], message);
   *last_unsent_ = message;
   last_unsent_ = &message->next;
   return Slot{message, key, request.size};
+}
+
+std::size_t SharedMessages::unsent_message_count() const {
+  std::size_t count = 0;
+  for (const Message* m = unsent_; m != nullptr; m = m->next) ++count;
+  return count;
 }
 
 void SharedMessages::send_batches() {

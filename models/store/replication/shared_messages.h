@@ -61,7 +61,12 @@ class SharedMessages final : public ReplicaWork {
   };
 
   bool is_batching() const { return collecting_; }
-  void begin_batch() { collecting_ = true; }
+  /// A message takes further records only up to `max_records`.
+  void begin_batch(std::uint32_t max_records = UINT32_MAX) {
+    collecting_ = true;
+    max_records_ = max_records;
+  }
+  std::size_t unsent_message_count() const;
   /// Sends all batches opened since begin_batch().
   void send_batches();
 
@@ -85,7 +90,8 @@ class SharedMessages final : public ReplicaWork {
     Bytes answer{};  ///< total value bytes in the reply
     Slot* first{};   ///< list of the records waiting on this batch, in arrival order
     Slot** last{&first};
-    Message* next{};  ///< next unsent batch
+    Message* next{};             ///< next unsent batch
+    Message* earlier_of_node{};  ///< the unsent batch to the same node before this one
     std::coroutine_handle<> transmitter{};
   };
   struct UntilSent {
@@ -95,12 +101,8 @@ class SharedMessages final : public ReplicaWork {
     void await_resume() const noexcept {}
   };
   /// Whether the request's record may be added to this batched message.
-  static bool can_join_batch(const Message& batch, const ReplicaRequest& request,
-                             const Durations& service_times);
-  /// The unsent batch for this core and partition that the request's record can join; null if there
-  /// is none.
-  Message* find_open_batch(const ReplicaRequest& request, const Durations& service_times,
-                           std::uint16_t core, PartitionId partition) const;
+  bool can_join_batch(const Message& batch, const ReplicaRequest& request,
+                      const Durations& service_times) const;
   /// Delivers a batch to its node, runs the job and returns the reply. Sets `*created` before it
   /// first suspends.
   Process transmit_batch(Message** created);
@@ -109,6 +111,7 @@ class SharedMessages final : public ReplicaWork {
   void add_batch_storage_io(const Message& message, Node::Job& job);
 
   bool collecting_{};
+  std::uint32_t max_records_{UINT32_MAX};
   Message* unsent_{};
   Message** last_unsent_{&unsent_};
   std::vector<Message*> open_batches_;  ///< by node: its latest unsent batch, or null

@@ -75,12 +75,11 @@ std::vector<CandidateChange> partitioning_changes(const Scenario& scenario,
   constexpr double kFactor = 8;
   for (const std::string& setting :
        {std::string{"/store/placement/partitions"}, system + "/partitions"}) {
-    const JsonValue* now = value_at(resolved, setting);
-    if (now == nullptr || !now->is_number()) continue;
-    double higher = now->number() * kFactor;
-    while (higher > 2 * now->number() && !is_valid(change_of_partition_count(setting, higher)))
-      higher /= 2;
-    for (const double number : {higher, std::floor(now->number() / kFactor)}) {
+    const double now = partition_count_at(resolved, setting, scenario);
+    if (now == 0) continue;
+    double higher = now * kFactor;
+    while (higher > 2 * now && !is_valid(change_of_partition_count(setting, higher))) higher /= 2;
+    for (const double number : {higher, std::floor(now / kFactor)}) {
       if (number >= scenario.cluster.nodes)
         all.push_back(change_of_partition_count(setting, number));
     }
@@ -215,6 +214,15 @@ bool CandidateChanges::are_mutually_exclusive(std::size_t a, std::size_t b) cons
       return !both_add && settings_overlap(one.first, other.first);
     });
   });
+}
+
+double partition_count_at(const JsonValue& resolved, const std::string& setting,
+                          const Scenario& scenario) {
+  const JsonValue* count = value_at(resolved, setting);
+  if (count == nullptr || count->is_number()) return count == nullptr ? 0 : count->number();
+  if (!count->is_null()) return 0;
+  return static_cast<double>(default_partition_count(scenario.cluster.nodes /
+                                                     scenario.system_properties().nodes_per_shard));
 }
 
 }  // namespace shardsim

@@ -75,4 +75,9 @@ std::vector<CandidateChange> changes_resetting_settings_to_defaults(const Config
 /// Whether a change of this setting can remove the bottleneck at all.
 bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting);
 
+/// The partitions that a setting of a resolved config gives, also by default; 0 if it lacks the
+/// setting.
+double partition_count_at(const JsonValue& resolved, const std::string& setting,
+                          const Scenario& scenario);
+
 }  // namespace shardsim

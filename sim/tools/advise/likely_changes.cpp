@@ -181,7 +181,7 @@ class LikelyChanges {
   void propose_more_partitions() {
     constexpr double kPartitionsPerNode = 100;
     const char* pointer = "/store/placement/partitions";
-    const double now = numeric_setting_at(pointer);
+    const double now = partition_count_at(resolved_, pointer, scenario_);
     const double wanted = kPartitionsPerNode * scenario_.cluster.nodes;
     if (now != 0 && now < wanted)
       add_candidate_setting_change(fmt::format("{} partitions", wanted), pointer, wanted);

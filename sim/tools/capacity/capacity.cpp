@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "sim/engine/error.h"
+#include "sim/tools/capacity/assumed_hot_keys.h"
 #include "sim/tools/capacity/design_capacity.h"
 #include "sim/tools/capacity/further_searches.h"
 #include "sim/tools/output/metric_text.h"
@@ -147,7 +148,22 @@ class CapacitySearch {
 }  // namespace
 
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options) {
-  return CapacitySearch{config, options}.find_capacity_of_each_design();
+  const std::optional<ConfigFile> sized_for = without_assumed_hot_keys(config, options);
+  if (!sized_for) return CapacitySearch{config, options}.find_capacity_of_each_design();
+  CapacityOptions part = options;
+  part.answered = nullptr;
+  Capacities found = CapacitySearch{*sized_for, part}.find_capacity_of_each_design();
+  if (test_sizes_with_hot_keys(config, *sized_for, options, found)) {
+    ConfigFile with_hot_keys = config;
+    with_hot_keys.notes.is_quick = true;  // no minimum is needed
+    part.progress = nullptr;
+    part.tell = nullptr;
+    found.with_hot_keys = CapacitySearch{with_hot_keys, part}.find_capacity_of_each_design().points;
+    std::erase_if(found.with_hot_keys,
+                  [](const SustainedLoad& design) { return !design.sized.is_recommended; });
+  }
+  if (options.answered) options.answered(found);
+  return found;
 }
 
 }  // namespace shardsim

@@ -143,6 +143,9 @@ struct Capacities {
   /// Without CapacityOptions::rate: the service times that matter, the most important first.
   std::vector<CostEffect> costs{};
   std::shared_ptr<const Assessment> assessment{};  ///< of `points`, each at its own limit
+  std::vector<std::string> hot_key_challenges{};  ///< left out of the sizes; see assumed_hot_keys.h
+  /// The designs that would be recommended with them; empty unless a size fails one.
+  std::vector<SustainedLoad> with_hot_keys{};
 };
 
 /// Finds each point's max throughput or, with CapacityOptions::rate, the fewest nodes that sustain

@@ -27,7 +27,7 @@ namespace {
 
 std::string fullest_node_line(const SizedCluster& sized, SizeUnits units) {
   if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
-  const double used = sized.resident.is_checked ? sized.disk_utilization : sized.space_utilization;
+  const double used = sized.resident.bytes > 0 ? sized.disk_utilization : sized.space_utilization;
   return fmt::format("Fullest node: {}{}", readable_size(sized.fullest_node_bytes, units),
                      std::isnan(used)
                          ? "; space was not checked (--set disk=4TB does)"
@@ -83,29 +83,10 @@ std::string skipped_challenges_line(const SizedCluster& sized) {
   return names.empty() ? "" : "Not possible at this size: " + join_with_and(names);
 }
 
-/// Null if the config names no database, or a product that borrows another's costs.
-const Database* named_database_of(const ClusterConfig& cluster) {
-  const Database& database = database_presets()[cluster.node.database];
-  const bool is_own = cluster.product->is_generic()
-                          ? cluster.node.product != nullptr
-                          : database.name == cluster.product->own_database;
-  return is_own ? &database : nullptr;
-}
-
-std::string compaction_reserve_line(const SustainedLoad& design, const ClusterConfig& cluster) {
-  const SizedCluster& sized = design.sized;
-  const Database* database = named_database_of(cluster);
-  if (sized.limit_kind != SizeLimit::space || database == nullptr) return {};
-  const double reserve = database->space.compaction_reserve;
-  if (!(reserve > 0 && sized.disk_utilization > 0)) return {};
-  const std::string advice = fmt::format("the {:g}% of each disk that the {} manual keeps free",
-                                         100 * reserve, database->name);
-  if (sized.disk_utilization <= 1 - reserve) return "Compaction: this size leaves " + advice;
-  const std::uint32_t nodes =
-      round_up_to_whole_shards(sized.nodes * sized.disk_utilization / (1 - reserve),
-                               std::lcm(sized.zones, design.nodes_per_shard));
-  return fmt::format("Compaction: about {} leave {}",
-                     format_cluster_size(nodes, design.nodes_per_shard), advice);
+std::string compaction_reserve_line(const SizedCluster& sized, const StorageConfig& storage) {
+  if (!(storage.disk_reserve > 0 && sized.disk_utilization > 0)) return {};
+  return fmt::format("Compaction: this size keeps {:g}% of each disk free (disk.reserve)",
+                     100 * storage.disk_reserve);
 }
 
 std::string resident_memory_line(const ResidentPeak& peak, const StorageConfig& storage,
@@ -114,12 +95,8 @@ std::string resident_memory_line(const ResidentPeak& peak, const StorageConfig& 
   const auto memory = static_cast<double>(storage.memory.count);
   const std::string need =
       fmt::format("Memory: {} take {} per node", peak.subject, readable_size(peak.bytes, units));
-  if (peak.is_checked) return fmt::format("{}, of {}", need, readable_size(memory, units));
-  if (memory >= peak.bytes) return {};
-  return fmt::format(
-      "{}, {}; sizing checks that if memory and {} are set", need,
-      memory > 0 ? "more than its " + readable_size(memory, units) : std::string{"unchecked"},
-      dotted_name(std::string{peak.setting}));
+  return memory > 0 ? fmt::format("{}, of {}", need, readable_size(memory, units))
+                    : need + ", unchecked (--set memory=32GB checks it)";
 }
 
 std::string disk_writes_line(const SizedCluster& sized, const StorageConfig& storage) {
@@ -194,7 +171,7 @@ std::string accuracy_line(const SizedCluster& sized, const ClusterConfig& cluste
   const DefaultCostShares shares = default_cost_shares(sized, point_config);
   if (shares.of_preset + shares.of_problem <= 0.5) return {};
   const Database& preset = database_presets()[cluster.node.database];
-  const bool is_borrowed = !cluster.product->is_generic() && named_database_of(cluster) == nullptr;
+  const bool is_borrowed = !cluster.product->is_generic() && cluster.own_database() == nullptr;
   const bool is_of_preset = shares.of_preset > shares.of_problem;
   return fmt::format(
       "Accuracy: {} service times decide this size. {}; calibrate with --set node_rate=OPS or "
@@ -219,7 +196,7 @@ std::vector<std::string> size_caveats(const ConfigFile& config, const SustainedL
       few_slots_line(design),
       skipped_challenges_line(sized),
       fullest_node_line(sized, size_units_of(config)),
-      compaction_reserve_line(design, cluster),
+      compaction_reserve_line(sized, cluster.node.storage),
       resident_memory_line(sized.resident, cluster.node.storage, size_units_of(config)),
       disk_writes_line(sized, cluster.node.storage),
       brief_large_key_line(config, design),

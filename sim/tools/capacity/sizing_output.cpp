@@ -12,6 +12,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
+#include "sim/tools/capacity/assumed_hot_keys.h"
 #include "sim/tools/capacity/size_caveats.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/point_challenges.h"
@@ -74,9 +75,7 @@ std::string_view skew_setting_of(const ConfigFile& config) {
 /// Whether skew_setting_of() also decides how much each key stores. Otherwise a system's own
 /// settings may, such as the distribution of the tags in `video`.
 bool does_data_follow_skew(const ConfigFile& config) {
-  const JsonValue* follows = value_at(config.points[0].config, "/workload/history/follows_skew");
-  return skew_setting_of(config) == "workload.largest" ||
-         (follows != nullptr && compact_json_text(*follows) == "true");
+  return skew_setting_of(config) == "workload.largest" || stores_inserts_by_key(*config.first);
 }
 
 }  // namespace
@@ -154,6 +153,8 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
   nlohmann::ordered_json by_resource = nlohmann::ordered_json::object();
   for (const auto& [kind, nodes] : sized.nodes_by_resource)
     by_resource[std::string{description_of(kind).name}] = nodes;
+  const auto with_hot_keys =
+      std::ranges::find(found_.with_hot_keys, design.values, &SustainedLoad::values);
   return {{"nodes", if_sized(sized.nodes)},
           {"caches", if_sized(sized.caches)},
           {"routers", if_sized(sized.routers)},
@@ -170,14 +171,19 @@ nlohmann::ordered_json SizingOutput::json_of(const SustainedLoad& design) const 
           {"peak_rate_per_s", json_of_number(sized.peak_rate)},
           {"nodes_by_resource", std::move(by_resource)},
           {"seed_check", sized.check.seeds > 0 ? seed_check_json(sized.check) : nullptr},
-          {"demand", if_sized(sized.demand)}};
+          {"demand", if_sized(sized.demand)},
+          {"failed_hot_keys", sized.failed_hot_keys},
+          {"nodes_with_hot_keys", with_hot_keys == found_.with_hot_keys.end()
+                                      ? nullptr
+                                      : json_of_number(with_hot_keys->sized.nodes)}};
 }
 
 void SizingOutput::append_columns_to(DataTable& csv) const {
   const std::size_t width = csv.columns.size();
   for (std::size_t i = 0; i < found_.points.size(); ++i) {
     nlohmann::ordered_json members = json_of(found_.points[i]);
-    for (const char* nested : {"nodes_by_resource", "seed_check"}) members.erase(nested);
+    for (const char* nested : {"nodes_by_resource", "seed_check", "failed_hot_keys"})
+      members.erase(nested);
     csv.rows[i].resize(width, TableCell{""});
     for (const auto& [name, value] : members.items()) {
       if (i == 0) csv.columns.push_back({"sized." + name});
@@ -289,6 +295,8 @@ Document SizingOutput::verdict(std::vector<std::string> harms) const {
   for (const SustainedLoad& design : found_.points) {
     if (!design.sized.is_recommended) continue;
     doc.blank_line().title(recommendation(design), Verbosity::quiet);
+    if (const std::string line = hot_keys_line(design, found_); !line.empty())
+      add_supporting_line(doc, line);
     for (const std::string& line : size_caveats(config_, design)) add_supporting_line(doc, line);
     for (const std::string& line : std::exchange(shared, {})) add_supporting_line(doc, line);
     doc.verbatim(run_command(design));

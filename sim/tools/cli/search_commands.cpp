@@ -150,6 +150,7 @@ std::string run_command_of(const CapacityArguments& arguments, const ConfigFile&
     const std::string setting =
         to_json_pointer(full_setting_name(set.substr(0, set.find('=')), ""));
     const bool is_replaced = setting == "/cluster/nodes" || setting == "/cluster/shards" ||
+                             setting == kLoadSetting ||
                              (setting == kRateTarget && !arguments.rate.empty()) ||
                              (setting == kSelectedDesigns &&
                               selected_value(config.points[0].values, kPointName) != nullptr);
@@ -163,7 +164,13 @@ std::string run_command_of(const CapacityArguments& arguments, const ConfigFile&
   if (!arguments.objective.empty())
     command += " --set " +
                quote_for_shell("slo=" + json_text(nlohmann::ordered_json(arguments.objective)));
-  if (arguments.rate.empty()) return command;
+  if (arguments.rate.empty()) {
+    // Another number of nodes would change a derived rate.
+    const bool is_derived = config.notes.is_rate_assumed || config.derived_load.full_load_per_s > 0;
+    if (!is_derived || !arguments.fewest_nodes) return command;
+    return command +
+           " --set rate=" + plain_number(configured_rate_for_sizing(config).per_second, 4);
+  }
   if (config.points[0].closed_loop ||
       value_at(config.points[0].config, "/workload/trace") != nullptr)
     return {};
@@ -177,6 +184,7 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   ConfigOverrides overrides = arguments.overrides();
   if (arguments.quick) overrides.set.push_back(fmt::format("{}=true", kQuickSelection));
   overrides.add_plugins = !registered_plugins(session.registries).empty();
+  overrides.keeps_problem_rate = arguments.fewest_nodes || !arguments.rate.empty();
   const ConfigFile config =
       with_slo_in_challenges(load_config(resolve_config_path(arguments.config, &session.terminal),
                                          overrides, session.registries),
@@ -307,12 +315,14 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& give
   BreakevenArguments arguments = given;
   const std::vector<std::string> ranges = take_setting_ranges(arguments.over);
   const std::string path = resolve_config_path(arguments.config);
+  const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   const auto load = [&](const std::vector<std::string>& set) {
     ConfigOverrides overrides = arguments.overrides();
     overrides.set.insert(overrides.set.end(), set.begin(), set.end());
+    overrides.keeps_problem_rate = true;  // all cluster sizes get one rate
+    if (config.derived_load != DerivedLoad{}) overrides.derived_load = config.derived_load;
     return load_config(path, overrides, session.registries);
   };
-  const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   if (config.first->study() != nullptr) {
     throw UsageError(
         fmt::format("{}: breakeven needs a simulated system, not a lab study", config.file));

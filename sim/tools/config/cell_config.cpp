@@ -38,8 +38,11 @@ std::vector<std::string> options_selecting(const ConfigFile& config, const Selec
 
 ConfigFile config_with_settings(const ConfigFile& config, const std::vector<std::string>& set,
                                 SweepValues trial) {
-  ConfigOverrides overrides{
-      .set = config.set, .seed = {}, .built_in = true, .trial = std::move(trial)};
+  ConfigOverrides overrides{.set = config.set,
+                            .seed = {},
+                            .built_in = true,
+                            .trial = std::move(trial),
+                            .derived_load = config.derived_load};
   overrides.set.insert(overrides.set.end(), set.begin(), set.end());
   // The text of a result has its challenge applied; the file also has the settings as given.
   if (config.resolved) return load_config(config.file, overrides, *config.registries);

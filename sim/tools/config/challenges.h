@@ -22,6 +22,7 @@ struct DeclaredStrength {
   /// Unless the user states the strength, it is at most this many times the normal writes; 0 for no
   /// limit.
   double max_write_factor{};
+  bool is_hot_key{};
 };
 
 /// An entry of `challenges`.

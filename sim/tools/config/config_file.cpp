@@ -14,6 +14,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/config_text.h"
+#include "sim/tools/config/derived_load.h"
 #include "sim/tools/config/extended_files.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/given_settings.h"
@@ -289,8 +290,16 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   if (!overrides.rank_by.empty()) config.set.push_back("/rank_by=" + overrides.rank_by);
   if (overrides.seed) config.set.push_back("/seed=" + *overrides.seed);
   std::vector<Problem> errors;
+  config.derived_load = options.derived_load.value_or(DerivedLoad{});
   read_config(config, root, overrides, errors);
   if (!errors.empty()) throw UsageError(errors);
+  if (!options.derived_load) {
+    ConfigOverrides again = options;
+    again.derived_load = derive_load(config, options.keeps_problem_rate || is_result);
+    if (again.derived_load != DerivedLoad{}) return config_from_text(text, file, again, registries);
+  } else if (std::string line = derived_load_line(config); !line.empty()) {
+    config.notes.lines.insert(config.notes.lines.begin(), std::move(line));
+  }
   if (!config.resolved || as_given) return config;
   // The points have every setting, but only those that the result records count as given.
   const bool keeps_given = given.is_object() && !overrides.changes_settings();

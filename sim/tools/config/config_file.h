@@ -98,6 +98,7 @@ struct ConfigFile {
   std::vector<std::string> columns{};  ///< the settings of `sweep.columns`
   ProblemNotes notes{};
   std::shared_ptr<const Resolution> resolution{};  ///< internal; may be null
+  DerivedLoad derived_load{};                      ///< internal
 
   /// Reads the scenario of a sweep point. Thread-safe.
   Scenario scenario(std::size_t point) const;

@@ -17,13 +17,13 @@
 #include "sim/tools/config/advisor_hooks.h"
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/config/challenges.h"
+#include "sim/tools/config/derived_load.h"
 #include "sim/tools/config/designs.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/given_settings.h"
 #include "sim/tools/config/implied_settings.h"
 #include "sim/tools/config/impossible_settings.h"
 #include "sim/tools/config/known_names.h"
-#include "sim/tools/config/late_load_changes.h"
 #include "sim/tools/config/listed_defaults.h"
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/merged_config.h"
@@ -343,8 +343,12 @@ class ConfigReader {
     }
     refuse(implausible_size_errors(given.config, known_.rows(), config_.file));
     refuse(retention_in_minutes_errors(given.config, config_.file));
+    resolution_->states_load |= value_at(given.config, kLoadSetting) != nullptr;
+    apply_derived_load(config_.derived_load, resolver_, given);
     resolver_.apply_trial(given, options_.trial);
     JsonValue config = resolver_.expand(given);
+    resolution_->min_share_of_problem_cores =
+        std::min(resolution_->min_share_of_problem_cores, share_of_problem_cores(given, config));
     if (config_.first == nullptr) resolution_->first = given;
     if (!pins_.empty()) {
       std::erase_if(selection, [&](const auto& swept) {
@@ -441,6 +445,7 @@ class ConfigReader {
       fit_.note_read_guarantees(point, scenario);
       fit_.note_kind_of_challenge(point);
       fit_.allow_for_failover(point, reading);
+      fit_.place_window_of(point, reading);
     }
     suggest_plugin_options(report.errors, config, registries_, is_stored());
     errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());
@@ -452,7 +457,6 @@ class ConfigReader {
       if (contradictions.empty()) refuse(impossible_setting_errors(config, scenario, config_.file));
       apply_input_file_defaults(config, scenario, config_, trace_lengths_);
       warn_of_tables_exempt_from_swept_placement(scenario, point.values);
-      for (const Problem& p : late_load_change_warnings(scenario)) warn_once(p);
     }
     for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
       const std::string at = fmt::format("/accept/{}", i);

@@ -202,8 +202,6 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
   const JsonValue* rate = value_at(plain.config, kRateTarget);
   config_.notes.is_rate_assumed =
       rate != nullptr && origin_of(*rate).source == ValueSource::problem;
-  const JsonValue* follows_skew = value_at(plain.config, "/workload/history/follows_skew");
-  config_.notes.large_keys_store_more = follows_skew != nullptr && follows_skew->boolean;
   return selected;
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -19,6 +18,7 @@
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/merged_config.h"
+#include "sim/tools/config/window_placement.h"
 #include "sim/tools/output/terminal.h"
 
 namespace shardsim {
@@ -37,14 +37,6 @@ bool begins_with_failover(const Scenario& scenario) {
                                         !(system.has_leaders && e.crashes_nodes());
            return e.makes_nodes_unreachable() && e.at == scenario.challenge.at && !ends_undetected;
          });
-}
-
-/// The failover, and then time for the requests that have waited for it.
-Duration time_to_recover(const Scenario& scenario) {
-  const Duration failover =
-      std::min(scenario.system_properties().failover_time, ChallengeConfig::kMaxPhase / 2);
-  return std::chrono::ceil<std::chrono::milliseconds>(failover +
-                                                      std::min(failover, scenario.clients.timeout));
 }
 
 std::string slow_failover_line(const ConfigFile& config, const Point& point,
@@ -211,6 +203,12 @@ void ProblemFit::allow_for_failover(Point& point, ReadScenario& read) {
   times_to_adapt_.insert(needed);
   set_value(point.config, kTimeToAdapt, JsonValue::of_string(text_of(needed)));
   read = read_scenario(point.config, config_.file, config_.folder, *config_.registries);
+}
+
+void ProblemFit::place_window_of(Point& point, ReadScenario& read) {
+  if (config_.resolved) return;
+  for (const std::string& line : place_window(point.config, read, config_))
+    append_unique(config_.notes.lines, line);
 }
 
 void ProblemFit::note_faster_detection(const Point& point, const Scenario& scenario) {

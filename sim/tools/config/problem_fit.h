@@ -26,6 +26,8 @@ class ProblemFit {
   void fit_to_data_model(Point& point, ReadScenario& read, bool is_selected);
   /// Lets the time to adapt cover a failover. `read` is the point's scenario, without errors.
   void allow_for_failover(Point& point, ReadScenario& read);
+  /// See place_window().
+  void place_window_of(Point& point, ReadScenario& read);
   /// False if the cluster cannot face the point's challenge.
   bool admit_challenge(const Point& point, const Scenario& scenario);
   /// Notes whether the point's challenge applies to its design, and what its reads guarantee.

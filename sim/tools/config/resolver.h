@@ -34,6 +34,9 @@ struct Resolution {
   std::uint32_t data_size_replicas{};
   /// The core count at which `node_rate` was stated, if the sweep varies the cores; otherwise 0.
   std::uint32_t node_rate_cores{};
+  // For derive_load().
+  double min_share_of_problem_cores{1};
+  bool states_load{};
 };
 
 /// Applies the sources of settings in the order of ValueSource. Where two state one quantity in
@@ -56,11 +59,11 @@ class SettingResolver {
   /// The config without shorthands and without the assumptions that yield. Adds to
   /// `settings.overridden`, and removes the values that have lost entirely from `settings.config`.
   JsonValue expand(StatedSettings& settings) const;
-
- private:
+  /// Writes one value, and records those that it overrides.
   void set(StatedSettings& settings, const std::string& pointer, const JsonValue& value,
            const std::string& section_for_errors = {}) const;
 
+ private:
   const ConfigFile& config_;
   const KnownSettings& known_;
   ConfigErrors errors_;

@@ -50,6 +50,7 @@ constexpr auto kShortSettingNames = std::to_array<ShortSettingName>({
     {"timeout", "/clients/timeout"},
     {"retries", "/clients/retries"},
     {"rate", "/workload/arrivals/rate"},
+    {"load", "/workload/load"},
     {"rate_factor", "/workload/rate_factor"},
     {"rates", "/workload/rates", "", true},
     {"mix", "/workload/mix", "", true},

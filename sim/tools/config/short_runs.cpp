@@ -11,6 +11,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/scenario/time_scales.h"
+#include "sim/scenario/window_coverage.h"
 
 namespace shardsim {
 
@@ -68,7 +69,9 @@ bool make_short_run(ConfigFile& config, std::size_t point) {
             JsonValue::of_number(fmt::format("{:g}", 1 - config.notes.headroom)));
   const auto [scenario, report] =
       read_scenario(shortened, config.file, config.folder, *config.registries);
-  if (!report.errors.empty() || changes_in_window(scenario, full.duration)) return false;
+  if (!report.errors.empty() || changes_in_window(scenario, full.duration) ||
+      !what_window_misses(scenario).empty())
+    return false;
   cell.config = std::move(shortened);
   return true;
 }

@@ -45,6 +45,7 @@ std::span<const Shorthand> all_shorthands() {
         {kNodeRateSetting, {}},
         {kOperationRatesSetting, {kRateTarget, kMixTarget}},
         {kRateFactorSetting, {}},
+        {kLoadSetting, {}},
         {kLabVnodesSetting, {}},
         {kLargestKeysSetting, {kDistributionTarget}},
         {kChattySetting, {kDistributionTarget, kLargestKeysSetting}},
@@ -453,7 +454,8 @@ std::vector<std::string> expand_shorthands(JsonValue& point, const ConfigFile& c
   }
   const JsonValue written = point;
   JsonValue shorthands = take_shorthands_from_config(point);
-  if (shorthands.members.empty() && (!has(kMeanFollowersSetting) || has(kFollowerExponentTarget)))
+  if (shorthands.members.empty() && (!has(kIntervalSetting) || has(kDistributionTarget)) &&
+      (!has(kMeanFollowersSetting) || has(kFollowerExponentTarget)))
     return {};
   const auto take = [&](const char* setting) {
     return take_setting_from_config(shorthands, setting);

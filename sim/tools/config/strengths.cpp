@@ -87,6 +87,7 @@ class StrengthSetter {
     }
     if (strength.value != given->value || strength.unit != given->unit)
       write(strength, given->value, origin);
+    strength.is_assumed_hot_key = declared_.is_hot_key && is_built_in_value(origin);
     strength.text = strength.assignment();
     std::vector<std::string> details = further_numbers_and_bounds();
     if (is_share_of_rate())
@@ -238,6 +239,8 @@ DeclaredStrength take_declared_strength(SweepValues& values, const std::string& 
       declared.meaning = value.text;
     } else if (setting == "/strength/max_write_factor" && value.is_number()) {
       declared.max_write_factor = value.number();
+    } else if (setting == "/strength/hot_key" && value.kind == JsonValue::Kind::boolean) {
+      declared.is_hot_key = value.boolean;
     } else {
       is_valid = false;
     }
@@ -249,7 +252,7 @@ DeclaredStrength take_declared_strength(SweepValues& values, const std::string& 
   if (!some_member || (is_valid && is_word && !declared.setting.text.empty())) return declared;
   errors.add(
       *some_member, at + "/strength",
-      R"(needs a "name" of one word and the setting that it is "of", and may have "means" and "max_write_factor")",
+      R"(needs a "name" of one word and the setting that it is "of", and may have "means", "max_write_factor" and "hot_key")",
       R"(write { "name": "peak", "of": "rate_factor" })");
   return {};
 }

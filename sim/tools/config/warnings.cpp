@@ -128,8 +128,6 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
           return p.predicts == Problem::Prediction::lasting_overload;
         });
       // Warnings about likely config mistakes come first, since those may cause the others.
-      if (const auto p = contradicting_default_warning(point.config))
-        found.insert(found.begin(), *p);
       for (const Problem& p : found) {
         const bool accepted = std::ranges::count(scenario->accept, p.setting, to_json_pointer) > 0;
         if (!accepted) warnings.add(p, point, config.file);

@@ -57,6 +57,7 @@ struct WorkloadQuantities {
   LargestKeyGroup largest{};
   const JsonValue* rates{};
   double rate_factor{1};
+  double load{0.5};  ///< see derived_load.h
 
   void describe(Fields& f) {
     const auto count = [this](Fields& own, const char* name) {
@@ -94,6 +95,11 @@ struct WorkloadQuantities {
                 "Multiplies arrivals.rate, whichever setting gives it: 2 in a challenge is twice "
                 "the config's load.",
                 {0, 1e6, true});
+      own.field(
+          "load", load,
+          "The mean CPU utilization, such as \"50%\". Sets arrivals.rate, one for all points: that "
+          "at which the most efficient design of the smallest cluster has this utilization.",
+          {0, 10, true});
       own.field("largest", largest,
                 "The largest customers, clients or other keys, which divide a share of the "
                 "requests equally, as all others divide the rest. Sets keys.distribution.");
@@ -116,11 +122,15 @@ class WorkloadExpander {
     if (has(kLargestKeysSetting)) expand_largest_keys();
     if (has(kDevicesSetting) && !has(kDistributionTarget))
       point_.assign(kDevicesSetting, kDistributionTarget, JsonValue::of_string("uniform"));
+    const bool has_equal_devices = has(kIntervalSetting) && has_default_distribution_of_devices();
+    if (has_equal_devices)
+      point_.assign(kIntervalSetting, kDistributionTarget, JsonValue::of_string("uniform"));
     if (has(kOperationRatesSetting)) {
       expand_operation_rates();
     } else if (has(kDevicesSetting)) {
       expand_device_rate_by_mix();
     }
+    if (has_equal_devices && !has(kKeyCountTarget)) derive_device_count();
     if (has(kRateFactorSetting)) multiply_rate(kRateFactorSetting, quantities_.rate_factor);
     expand_followers();
   }
@@ -131,6 +141,29 @@ class WorkloadExpander {
   bool has(std::string_view setting) const { return point_.find(setting) != nullptr; }
   double number(std::string_view setting) const {
     return parse_real(point_.resolved(setting)).value.value_or(0);
+  }
+
+  JsonValue stated_or_default(std::string_view setting) const {
+    return has(setting) ? *point_.find(setting) : point_.resolved(setting);
+  }
+
+  bool has_default_distribution_of_devices() const {
+    return point_.resolved("/system").text == "time_series" && !has(kDistributionTarget) &&
+           !has("/workload/trace") && !has("/workload/preset") && !has("/workload/profile");
+  }
+
+  /// As many devices as send the writes at their interval, so that each stores what it states.
+  void derive_device_count() {
+    const JsonValue mix = stated_or_default(kMixTarget);
+    RateByOperation shares;
+    for (const auto& [name, share] : mix.members) shares[name] = share.number();
+    const double writes =
+        parse_rate(stated_or_default(kRateTarget)).value.value_or(Rate{}).per_second *
+        shares["write"] / total_of(shares);
+    const double devices = std::round(writes / write_rate_of(1));
+    if (!(devices >= 1 && devices <= static_cast<double>(kShorthandCounts.most))) return;
+    point_.assign(kIntervalSetting, kKeyCountTarget, exact_json_number(devices));
+    if (!has(kArrivals)) point_.assign(kIntervalSetting, kRateTarget, point_.resolved(kRateTarget));
   }
 
   /// Such devices add their writes to any rate that the user has set.
@@ -305,8 +338,7 @@ class WorkloadExpander {
   }
 
   void multiply_rate(std::string_view shorthand, double factor) {
-    const JsonValue rate =
-        has(kRateTarget) ? *point_.find(kRateTarget) : point_.resolved(kRateTarget);
+    const JsonValue rate = stated_or_default(kRateTarget);
     const bool is_closed = has(kArrivals) && point_.resolved(kRateTarget).is_null();
     const RateSteps steps = parse_rate_steps(rate).value.value_or(RateSteps{});
     if (is_closed || has("/workload/trace") || !steps.file.empty()) {
@@ -484,20 +516,6 @@ void expand_workload_shorthands(ExpandingPoint& point, const JsonValue& shorthan
       read_fields(shorthands, point.file(), [&](Fields& f) { f.add(quantities); });
   point.add_errors(report.errors);
   if (report.errors.empty()) WorkloadExpander{point, quantities}.expand();
-}
-
-std::optional<Problem> contradicting_default_warning(const JsonValue& point) {
-  const auto has = [&](const char* setting) { return value_at(point, setting) != nullptr; };
-  if (!has(kIntervalSetting) || !has("/system") || point.find("system")->text != "time_series" ||
-      has("/workload/trace") || has(kDistributionTarget))
-    return {};
-  return Problem{
-      Problem::Kind::warning, kIntervalSetting,
-      fmt::format("devices write every {}, but by default their activity follows Zipf's law, so a "
-                  "few write far more often",
-                  value_at(point, kIntervalSetting)->text),
-      "/time_series/devices gives equal devices and their rate, in place of the key "
-      "count and the arrival rate"};
 }
 
 }  // namespace shardsim

@@ -23,6 +23,7 @@ inline constexpr const char* kChattySetting = "/time_series/chatty";
 inline constexpr const char* kCelebritySetting = "/feed/followers/celebrity";
 inline constexpr const char* kOperationRatesSetting = "/workload/rates";
 inline constexpr const char* kLargestKeysSetting = "/workload/largest";
+inline constexpr const char* kLoadSetting = "/workload/load";
 inline constexpr const char* kRateFactorSetting = "/workload/rate_factor";
 /// Each system's own name for the key count.
 inline constexpr std::array kKeyCountShorthands{kDevicesSetting, "/feed/users", "/video/videos",
@@ -45,8 +46,5 @@ void declare_workload_shorthands(Fields& settings);
 
 /// `shorthands` is a config that has only those of the point.
 void expand_workload_shorthands(ExpandingPoint& point, const JsonValue& shorthands);
-
-/// A warning if a default contradicts a value in the expanded config of a point.
-std::optional<Problem> contradicting_default_warning(const JsonValue& point);
 
 }  // namespace shardsim

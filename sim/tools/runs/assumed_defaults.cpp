@@ -99,6 +99,8 @@ std::string describe_service_times(const SetupSettings& setup) {
     if (v.origin != "default") given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
   }
   if (!any_default) return {};
+  constexpr std::size_t kMaxNamed = 6;
+  if (given.size() > kMaxNamed) given = {fmt::format("{} stated ones", given.size())};
   const DatabaseProduct& product = *setup.scenario().cluster.product;
   const bool is_borrowed = !product.is_generic() && database != product.own_database &&
                            setup.is_default("/cluster/node/database");
@@ -278,7 +280,7 @@ class AssumedDefaults {
       add(kMixTarget, setup_.describe_operation_mix(), possible);
     if (setup_.config().challenges.empty()) return;
     for (std::string& term : describe_terms_of_scorecard(setup_)) add_assignment(std::move(term));
-    if (setup_.config().notes.large_keys_store_more && setup_.has_several_challenges() &&
+    if (stores_inserts_by_key(setup_.scenario()) && setup_.has_several_challenges() &&
         value_at(setup_.config().points[0].config, "/workload/keys/distribution/hotspot") ==
             nullptr)
       add("/workload", "no lasting large key (largest)");
@@ -321,9 +323,6 @@ class AssumedDefaults {
           fmt::format("data_size at RF {} (other RFs store the same records)",
                       resolution->data_size_replicas),
           decisive);
-    if (traits_of_setup(setup_).has_lists_per_key &&
-        setup_.setting_as_text("/workload/history/follows_skew") == "false")
-      add("/workload", "skew affects only the load, not the stored data", possible);
     if (is_any_swept(setup_, traits_of_setup(setup_).inputs_of_assumptions)) return;
     const std::string count = has_trace ? "" : setup_.setting_as_text("/workload/keys/count");
     const std::uint64_t keys = text_as_number<std::uint64_t>(count).value_or(0);

@@ -116,7 +116,8 @@ class RateFinder {
   void add_rate_with(const SearchGoal& headroom) {
     const LoadOutcome& passed = result_.bracket.passed.value();
     const double wanted = 1 - headroom.headroom.value_or(0);
-    if (found_.rate <= below_bound_ && passed.space_usage <= wanted) {
+    if (found_.rate <= below_bound_ &&
+        passed.space_usage <= passed.needs.allowed_demand(ResourceKind::disk_space, 1 - wanted)) {
       result_.with_headroom = std::min(found_.rate, wanted * design_.bound(found_.demand));
       return;
     }

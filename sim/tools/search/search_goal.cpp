@@ -6,10 +6,14 @@ namespace shardsim {
 
 namespace {
 
-double demand_counted_by(const SearchGoal& goal, const LoadOutcome& trial) {
-  if (goal.only.empty()) return trial.demand();
-  double highest = 0;
-  for (const ResourceKind kind : goal.only) highest = std::max(highest, trial.needs.demand[kind]);
+/// The highest demand that counts, relative to that which the goal allows.
+double relative_demand(const SearchGoal& goal, const LoadOutcome& trial) {
+  const double headroom = goal.headroom.value_or(0);
+  const auto relative = [&](ResourceKind kind) {
+    return trial.needs.demand[kind] / trial.needs.allowed_demand(kind, headroom);
+  };
+  double highest = goal.only.empty() ? relative(trial.needs.tightest(headroom).resource) : 0;
+  for (const ResourceKind kind : goal.only) highest = std::max(highest, relative(kind));
   return highest;
 }
 
@@ -17,7 +21,7 @@ double demand_counted_by(const SearchGoal& goal, const LoadOutcome& trial) {
 
 bool SearchGoal::is_met_by(const LoadOutcome& trial) const {
   if (only.empty() ? !trial.passes() : trial.invalid) return false;
-  return !headroom || demand_counted_by(*this, trial) <= 1 - *headroom;
+  return !headroom || relative_demand(*this, trial) <= 1;
 }
 
 bool SearchGoal::is_decided_by(const LoadOutcome& trial) const {
@@ -28,7 +32,7 @@ bool SearchGoal::is_decided_by(const LoadOutcome& trial) const {
 }
 
 double SearchGoal::usage_of(const LoadOutcome& trial) const {
-  const double usage = demand_counted_by(*this, trial) / (1 - headroom.value_or(0));
+  const double usage = relative_demand(*this, trial);
   return only.empty() ? std::max(usage, trial.space_usage) : usage;
 }
 

@@ -17,6 +17,7 @@
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/short_runs.h"
+#include "sim/tools/config/window_placement.h"
 #include "sim/tools/config/workload_shorthands.h"
 #include "sim/tools/runs/result_file.h"
 
@@ -92,6 +93,7 @@ SearchedDesign::SearchedDesign(const ConfigFile& origin, JsonValue run)
       registries_(origin.registries),
       run_(std::move(run)),
       rough_(std::make_shared<RoughDemands>()) {
+  if (value_at(run_, "/workload/trace") != nullptr) hold_peak_of_trace(run_, read(run_));
   JsonValue as_written = run_;
   take_setting_from_config(as_written, kAtPeakSetting);
   Scenario scenario = read(as_written);

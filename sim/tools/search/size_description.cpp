@@ -46,14 +46,14 @@ void describe_size_limit(const LoadOutcome& failed, double headroom, SizedCluste
     sized.limit = failed.brief_failure;
     return;
   }
-  const ResourceDescription& resource = description_of(run.needs().highest().resource);
+  const ResourceDescription& resource = description_of(run.needs().tightest(headroom).resource);
   sized.limit = resource.label();
   sized.limit_kind = size_limit_of(resource.kind);
   sized.hottest_key_share = top_1_share_of(run);
   sized.imbalance = run[kDemandImbalance];
   sized.failing_nodes = static_cast<std::uint32_t>(failed.load);
   if (const auto mean = run.find(fmt::format("{}resources/{}/mean", kDemandMetrics, resource.name)))
-    sized.even_nodes = failed.load * *mean / (1 - headroom);
+    sized.even_nodes = failed.load * *mean / run.needs().allowed_demand(resource.kind, headroom);
 }
 
 /// Those on this many nodes, under the stated seeds.
@@ -83,9 +83,10 @@ void estimate_nodes_by_resource(const SizingProblem& problem, const SizeTrials& 
     double nodes = 0;
     for (const LoadOutcome* trial : trials) {
       if (r.setting.empty() && !trial->needs.is_independent_of_hardware(r.kind))
-        nodes = std::max(nodes, trial->load * trial->needs.demand[r.kind]);
+        nodes = std::max(
+            nodes, trial->load * trial->needs.demand[r.kind] /
+                       trial->needs.allowed_demand(r.kind, problem.goal.headroom.value_or(0)));
     }
-    nodes /= 1 - problem.goal.headroom.value_or(0);
     const bool is_always_given = r.kind == ResourceKind::cpu || r.kind == ResourceKind::disk_space;
     if (nodes > (is_always_given ? 0 : sized.nodes / 2.0)) {
       sized.nodes_by_resource.emplace_back(

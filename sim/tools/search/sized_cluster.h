@@ -53,6 +53,8 @@ struct SizedCluster {
   double even_nodes{NAN};  ///< that would give the resource headroom if its demand were even
   double imbalance{NAN};   ///< of the CPU demand
   double demand{NAN};      ///< the highest at `nodes`, in any challenge
+  /// Those of Capacities::hot_key_challenges in which a recommended size lacks headroom.
+  std::vector<std::string> failed_hot_keys{};
 };
 
 }  // namespace shardsim

@@ -44,6 +44,13 @@ std::vector<SweepValues> sweep_points_with_setting_replaced(
     const std::vector<SweepValues>& combinations, const std::string& setting,
     const JsonValue& value);
 
+/// What makes the rate of all points of a config follow its smallest cluster.
+struct DerivedLoad {
+  double problem_rate_factor{1};  ///< multiplies the rate that a built-in problem assumes
+  double full_load_per_s{};       ///< the rate at a /workload/load of 100%; 0 without that setting
+  bool operator==(const DerivedLoad&) const = default;
+};
+
 /// The settings that options of the command line change in a config.
 struct ConfigOverrides {
   std::vector<std::string> set;  ///< "a.b=c" or "/a/b=c"; the value as in a config, quotes optional
@@ -62,6 +69,8 @@ struct ConfigOverrides {
   /// Internal: the node count and the total rate to which a search scales each point. Its
   /// challenges apply after that.
   std::vector<std::pair<std::string, JsonValue>> trial{};
+  std::optional<DerivedLoad> derived_load{};  ///< internal; if unset, it is derived from the config
+  bool keeps_problem_rate{};  ///< internal: also on a smaller cluster, as in a search for a size
 
   bool changes_settings() const { return !set.empty() || !values.empty() || !trial.empty(); }
 };

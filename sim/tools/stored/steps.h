@@ -23,5 +23,6 @@ void replace_removed_names(const StoredFile& file);
 
 void migrate_from_format_2(const StoredFile& file);
 void migrate_from_format_3(const StoredFile& file);
+void migrate_from_format_4(const StoredFile& file);
 
 }  // namespace shardsim

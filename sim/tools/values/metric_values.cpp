@@ -145,7 +145,7 @@ MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::strin
     warnings_.push_back(
         {Problem::Kind::warning, "/store/mitigations",
          "the cache was still filling, so its hit ratio is not that of the steady state",
-         R"(give the front_cache "warm": true, or set a longer /warmup)"});
+         "set a longer /warmup"});
   }
 }
 

@@ -70,6 +70,12 @@ class SetNumber final : public SilentFields {
     value = value_;
     found_ = true;
   }
+  void field(std::string_view name, std::optional<std::uint32_t>& value, std::string_view,
+             Range<std::uint32_t>) override {
+    if (name != name_) return;
+    value = value_;
+    found_ = true;
+  }
 
  private:
   std::string_view name_;

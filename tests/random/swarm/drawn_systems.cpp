@@ -70,11 +70,11 @@ bool use_time_series_system(Plan& p, Draws& d) {
   p.set("/system", "\"time_series\"");
   p.non_kv_system = true;
   p.set("/time_series/partition_by", one_of(d, kBy));
-  // Only the latest write of each device is stored.
   for (const char* field : {"window", "retention", "interval", "resolution"}) {
     p.set(fmt::format("/time_series/{}", field), "\"2h\"");
   }
   p.set("/time_series/compression", "1");
+  p.set("/workload/history/size", "\"1MB\"");  // so that a migration ends within the audit's wait
   p.set("/time_series/dashboard_devices", fmt::format("{}", d.spread(1, 20)));
   p.mix("write", d.spread(8, 64));
   for (const char* other : {"last", "recent", "dashboard"}) {

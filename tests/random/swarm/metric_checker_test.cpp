@@ -45,7 +45,8 @@ TEST(MetricDefinitions, CachedReadsAreStaleByHalfTheTtlAndHideWrites) {
   for (const int ttl_ms : {100, 500}) {
     const Numbers m = metrics_that_pass_the_checker(fmt::format(R"("duration": "1s",
       "cluster": {{ "nodes": 3, "topology": {{ "zones": 1 }} }},
-      "store": {{ "mitigations": [{{ "kind": "front_cache", "ttl": "{}ms", "invalidation": "ttl" }}] }},
+      "store": {{ "mitigations": [{{ "kind": "front_cache", "ttl": "{}ms", "invalidation": "ttl",
+                                   "warm": false }}] }},
       "workload": {{ "arrivals": {{ "rate": "2k/s" }}, "keys": {{ "count": 1 }},
                     "mix": {{ "get": 3, "put": 1 }} }})",
                                                                 ttl_ms));

@@ -129,8 +129,9 @@ TEST(BackgroundWork, CompactionCpuTimeIsProportionalToBytesWritten) {
   std::vector<Access> done(1024);
   for (Access& d : done) write(rig.simulation, rig, at(0us), 0us, d);
   rig.simulation.run();
-  // 1,024 writes of 100 bytes trigger nine compactions of 10,300 bytes; the rest stay pending.
-  EXPECT_NEAR(seconds(rig.shared.counters.merged), 9 * 0.0100586, 1e-6);
+  // 1,024 writes of 100 bytes are 100 KiB. The node starts between two compactions, and so it ends.
+  EXPECT_NEAR(seconds(rig.shared.counters.due), 0.1, 1e-6);
+  EXPECT_NEAR(seconds(rig.shared.counters.merged), 0.1, 0.0101);
 }
 
 TEST(BackgroundWork, SnapshotRunsOncePerIntervalWithWrites) {

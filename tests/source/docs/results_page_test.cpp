@@ -314,7 +314,8 @@ std::string breaking_points_table(const ReferenceSections& sections) {
     const nlohmann::json& section = sections.at(problem.scenario());
     const nlohmann::json& card = section.at("scorecards").at(0);
     const std::string setup = section.at("setup").at("simulated");
-    EXPECT_TRUE(setup.starts_with("30 nodes x 1 core")) << setup;
+    const bool is_feed = problem.system == std::string_view{"feed"};
+    EXPECT_TRUE(setup.starts_with(is_feed ? "6 nodes x 1 core" : "30 nodes x 1 core")) << setup;
     const std::string load = setup.substr(setup.rfind(", ") + 2);
     const nlohmann::json& point = card.at("breaking_point");
     std::vector<std::string> strengths;

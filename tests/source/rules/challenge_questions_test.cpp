@@ -39,7 +39,7 @@ const Counts kExceptions{
     {"sim/tools/runs/setup_document.cpp", 5},
     {"sim/tools/runs/stated_values.cpp", 2},
     // Scorecards and rankings are derived, worded and stored separately.
-    {"sim/scenario/plausibility.cpp", 4},
+    {"sim/scenario/plausibility.cpp", 3},
     {"sim/tools/assessment/assessment.cpp", 1},
     {"sim/tools/assessment/decision.cpp", 1},
     {"sim/tools/breakeven/breakeven.cpp", 1},
@@ -68,7 +68,7 @@ bool resolves_configs(const std::string& path) {
 Counts questions_in(const std::vector<SourceFile>& files) {
   const std::regex question{
       R"(challenge\.on\b(?! = )|has_cells\(\)|(config_?|config\(\))\.challenges\.(empty\(\)|size\(\) *[=!>]=? *0)|)"
-      R"((point|trial|run|cell)\.challenge\.empty\(\)|challenge\(\) *[=!]= *nullptr|scorecards\.empty\(\)|keys\.has_challenge)"};
+      R"((point|trial|run|cell)\.challenge\.empty\(\)|challenge\(\) *[=!]= *nullptr|scorecards\.empty\(\))"};
   Counts counts;
   for (const SourceFile& file : files) {
     if (resolves_configs(file.path)) continue;

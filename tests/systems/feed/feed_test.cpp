@@ -236,15 +236,16 @@ TEST(Feed, InactiveUsersGetNoWritesButSeeTheSamePosts) {
   EXPECT_EQ(m["feed"]["deliveries"], deliveries);
 }
 
-TEST(Feed, FanOutSendsOneMessagePerPartition) {
+TEST(Feed, FanOutSendsOneMessagePerNode) {
   const InFreshFolder folder{"messages"};
   const SmallWorld world;
   const Json m = feed_metrics(R"("graph": { "file": "graph.csv" })", kSmallWorld);
   const Json singly = feed_metrics(R"("graph": { "file": "graph.csv" }, "batch": 1)", kSmallWorld);
 
-  // Compute the timeline partitions independently, from the placement strategy.
+  // Compute the nodes of the timelines independently, from the placement strategy.
   PlacementInput input;
   input.replicas = 3;
+  input.spread = Spread::zone;
   for (std::uint32_t i = 0; i < 7; ++i) {
     input.membership.members.push_back({.node = NodeId{i}, .zone = ZoneId{i % 3}});
   }
@@ -258,18 +259,19 @@ TEST(Feed, FanOutSendsOneMessagePerPartition) {
   for (const std::uint64_t author : world.authors) {
     const auto followers = world.followers.find(author);
     if (followers == world.followers.end()) continue;
-    std::set<PartitionId> partitions;
+    std::set<NodeId> nodes;
     for (const std::uint64_t follower : followers->second) {
       const auto user = graph->named(xxhash_of_name(fmt::format("u{}", follower)));
-      partitions.insert(placement->locate(keys.key_of_user(user.value())).partition);
+      for (const NodeId node : placement->locate(keys.key_of_user(user.value())).replicas)
+        nodes.insert(node);
     }
     deliveries += followers->second.size();
-    messages += partitions.size();
+    messages += nodes.size();
   }
   EXPECT_EQ(m["feed"]["deliveries"], deliveries);
   EXPECT_EQ(m["feed"]["messages"], messages);
   EXPECT_EQ(singly["feed"]["deliveries"], deliveries);
-  EXPECT_EQ(singly["feed"]["messages"], deliveries);
+  EXPECT_EQ(singly["feed"]["messages"], 3 * deliveries);
 }
 
 TEST(Feed, DeliveriesEqualFollowerCountsInPowerLawGraph) {
@@ -465,22 +467,18 @@ TEST_P(FeedConfigs, InvalidSettingsAreRejectedWithHint) {
   EXPECT_EQ(say({"check", "c.json"}).err, GetParam().error);
 }
 
-// With six nodes in three zones, a primary has 2 x 2 choices of secondaries. Each of the 24 replica
-// sets has about 80 of the 2,000 followers, so none is empty. The only other post has one follower.
-TEST(Feed, PostReachesAllFollowersInOneMessagePerReplicaSetUnderEveryPlacement) {
-  const std::set<std::string_view> per_key{"jump",   "rendezvous", "straw2", "multi_probe",
-                                           "anchor", "dx",         "memento"};
+// The 2,000 followers are on all six nodes. The only other post has one follower, on three.
+TEST(Feed, PostReachesAllFollowersInOneMessagePerNodeUnderEveryPlacement) {
   for (const PlacementStrategy* strategy : built_in().placements) {
     const Json counts = feed_metrics(
-        R"("fan_out": "write", "batch": 1000, "followers": { "most": 0.2 }, "watch": { "rank": 1, "posts_at": "0s" })",
+        R"("fan_out": "write", "followers": { "most": 0.2 }, "watch": { "rank": 1, "posts_at": "0s" })",
         fmt::format(
             R"("duration": "1500ms", "cluster": {{ "nodes": 6 }}, "store": {{ "placement": "{}" }},
         "workload": {{ "arrivals": {{ "process": "constant", "rate": 1 }}, "keys": {{ "count": "10k" }},
                       "mix": {{ "post": 1 }} }})",
             strategy->name))["feed"];
     EXPECT_EQ(counts["deliveries"], 2000 + 1) << strategy->name;
-    if (!per_key.contains(strategy->name)) continue;
-    EXPECT_EQ(counts["messages"], 24 + 1) << strategy->name;
+    EXPECT_EQ(counts["messages"], 6 + 3) << strategy->name;
   }
 }
 

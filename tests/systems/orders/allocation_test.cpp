@@ -12,7 +12,7 @@ namespace {
 TEST(OrdersAllocation, NoAllocationsOnceEveryOrderWasUpdated) {
   const ConfigFile config = config_from_text(R"({
     "system": "orders", "duration": "17s",
-    "cluster": { "nodes": 20, "node": { "servers": 4 } },
+    "cluster": { "nodes": 20, "node": { "servers": 4, "service": { "put": "142us" } } },
     "orders": { "partition_by": "order", "by_customer": "global", "commit": "two_phase",
                 "by_time": "async", "past_orders": 10 },
     "workload": { "arrivals": { "rate": "20k/s" },

@@ -173,7 +173,8 @@ TEST(Orders, TransactionsStayInDoubtUntilCoordinatorRecovers) {
 TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
   const auto mean = [](const std::string& orders) {
     return orders_metrics(orders, R"("duration": "10s", "cluster": { "nodes": 8,
-        "node": { "database": "postgresql", "log": { "stall": "0s" } } },
+        "node": { "database": "postgresql", "service": { "put": { "exponential": "142us" } },
+                  "log": { "stall": "0s" } } },
       "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
       "workload": { "arrivals": { "process": "closed_loop", "clients": 1 }, "mix": { "place": 1 } })")
         ["ops"]["place"]["latency_us"]["mean"]

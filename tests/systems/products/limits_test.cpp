@@ -22,15 +22,14 @@ std::vector<LimitUse> limit_usage_of(const char* config, Settings settings) {
   return scenario.system_part<RunEstimates>().limit_usage(*build_scenario_workload(scenario));
 }
 
-TEST(PartitionLimit, GuidelineWarnsAboveItselfAndDisqualifiesAboveTenTimes) {
+TEST(PartitionLimit, RecommendedSizeWarnsAndDisqualifiesAboveItself) {
   constexpr const char* kGuideline = "/store/limits/recommended_partition_size";
   struct Case {
     const char* rows;
     bool warns;
     bool disqualifies;
   };
-  for (const Case& c : {Case{"table.rows=9M", false, false}, Case{"table.rows=99M", true, false},
-                        Case{"table.rows=101M", true, true}}) {
+  for (const Case& c : {Case{"table.rows=9M", false, false}, Case{"table.rows=11M", true, true}}) {
     const Settings settings{"product=cassandra", c.rows};
     EXPECT_EQ(!warnings_about(kGuideline, kEqualTenants, settings).empty(), c.warns) << c.rows;
     EXPECT_EQ(limit_usage_of(kEqualTenants, settings).at(0).disqualifies(), c.disqualifies);
@@ -44,19 +43,19 @@ TEST(PartitionLimit, HardLimitDisqualifiesAboveItself) {
       limit_usage_of(kEqualTenants, {"store.limits.partition_size=101MB"}).at(0).disqualifies());
 }
 
-TEST(PartitionLimit, NamedDatabaseGivesOnlyAWarning) {
+TEST(PartitionLimit, NamedDatabaseBringsItsLimits) {
   const Settings settings{"cluster.node.database=cassandra", "table.rows=1G"};
   EXPECT_TRUE(
       contains(warnings_about("/store/limits/recommended_partition_size", kEqualTenants, settings),
                "100.0 times the recommended 100MB"));
-  EXPECT_TRUE(limit_usage_of(kEqualTenants, settings).empty());
+  EXPECT_TRUE(limit_usage_of(kEqualTenants, settings).at(0).disqualifies());
 }
 
 TEST(PartitionLimit, TimeSeriesPartitionHoldsOneDeviceForItsRetentionOrWindow) {
   constexpr const char* kPoints = R"({ "system": "time_series", "product": "cassandra",
     "time_series": { "interval": "1s", "retention": "10d", "compression": 1 },
     "workload": { "value_size": "100B" } })";
-  EXPECT_EQ(limit_usage_of(kPoints, {}).at(0).value, 100 * 864'000);
+  EXPECT_NEAR(limit_usage_of(kPoints, {}).at(0).value, 100 * 864'000, 10);  // whole bytes
   EXPECT_EQ(limit_usage_of(kPoints,
                            {"time_series.partition_by=device_and_window", "time_series.window=1h"})
                 .at(0)
@@ -64,10 +63,24 @@ TEST(PartitionLimit, TimeSeriesPartitionHoldsOneDeviceForItsRetentionOrWindow) {
             100 * 3600);
 }
 
-TEST(PartitionLimit, SystemWithoutPartitionSizesSaysThatNoSizeIsChecked) {
-  EXPECT_TRUE(contains(warnings_about("/store/limits", R"({ "duration": "100ms" })",
-                                      {"system=feed", "product=cassandra"}),
-                       "no limit on sizes is checked"));
+TEST(PartitionLimit, EachSystemKnowsItsLargestPartition) {
+  const auto largest = [](const char* config) {
+    return limit_usage_of(config, {"store.limits.partition_size=1GB", "workload.value_size=1kB"})
+        .at(0)
+        .value;
+  };
+  // The first of two creators has two thirds of the videos.
+  EXPECT_NEAR(largest(R"({ "system": "video", "video": { "videos": "3M", "creators": 2,
+    "creator_exponent": 1, "partition_by": "creator" } })"),
+              2e9, 1e3);
+  // Half of a day's records, at 1,000 per second.
+  for (const auto& [system, insert] :
+       {std::pair{"analytics", "event"}, {"orders", "place"}, {"feed", "post"}}) {
+    const std::string config = fmt::format(R"({{ "system": "{0}", "{0}": {{ "retention": "1d" }},
+      "workload": {{ "rates": {{ "{1}": 1000 }}, "largest": {{ "count": 1, "share": 0.5 }} }} }})",
+                                           system, insert);
+    EXPECT_NEAR(largest(config.c_str()), 43.2e9, 1e6) << system;
+  }
 }
 
 TEST(KeyThroughputLimit, CountsTheHottestKeysReadsAndWrites) {

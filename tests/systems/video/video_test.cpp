@@ -97,7 +97,8 @@ TEST_P(VideoPlaces, RequestsTouchExpectedNumberOfPartitions) {
 }
 
 // With q tag queries per upload, P partitions and t tags, a local index causes q P + 1
-// jobs, and a global one q + 1 + t. The global index causes fewer if q > t / (P - 1), here 10 / 24.
+// jobs, and a global one q + 1 + n, where the tags are on n = P (1 - (1 - 1/P)^t) nodes. The global
+// index causes fewer if q > n / (P - 1), here 8.38 / 24.
 TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
   const auto jobs = [](const char* index, double q) {
     const Json m = video_metrics(fmt::format(R"("by_tag": "{}")", index),
@@ -109,12 +110,13 @@ TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
     const double lists = m["ops"]["tag"]["completed"].get<double>();
     const double measured = m["hotspot"]["node_requests"]["mean"].get<double>() * 25;
     const bool local = std::string{index} == "local";
-    // The only difference is the requests still in flight at the end.
-    EXPECT_NEAR(measured, local ? 25 * lists + uploads : lists + 11 * uploads, 300);
+    const double nodes = 25 * (1 - std::pow(24.0 / 25, 10));
+    // The differences are the requests still in flight at the end, and the variance of `nodes`.
+    EXPECT_NEAR(measured, local ? 25 * lists + uploads : lists + (1 + nodes) * uploads, 300);
     return measured;
   };
-  EXPECT_LT(jobs("local", 0.35), jobs("global", 0.35));
-  EXPECT_GT(jobs("local", 0.5), jobs("global", 0.5));
+  EXPECT_LT(jobs("local", 0.3), jobs("global", 0.3));
+  EXPECT_GT(jobs("local", 0.4), jobs("global", 0.4));
 }
 
 // If a partition is slow with probability 1%, a scatter-gather over n partitions is slow with
@@ -219,7 +221,7 @@ TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
 TEST(Video, VideoViewUpdatesTheIndexEntryOfEachOfItsTags) {
   const auto run = [](const char* video) {
     return video_metrics(video, R"("duration": "4s", "cluster": { "nodes": 10 },
-      "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
+      "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 }, "subrequests": "per_partition" },
       "workload": { "arrivals": { "process": "on_off", "rate": "10/s", "on": "1s", "off": "99s",
                                   "off_ratio": 0 },
                     "keys": { "count": 5 }, "mix": { "view": 1 } })");

@@ -19,6 +19,7 @@ struct ChallengeStrength {
   bool is_of_workload{};
   /// "huge_customers=50% (6.00k ops/s)", or what a user's challenge without a strength changes.
   std::string text{};
+  bool is_assumed_hot_key{};  ///< it is the heat of one key, which only a built-in problem assumes
 
   /// "50%", which --set accepts.
   std::string value_text() const;

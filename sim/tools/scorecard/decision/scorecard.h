@@ -45,7 +45,6 @@ struct ProblemNotes {
   double headroom{kWantedHeadroom};
   std::map<Selection, ChallengeStrength> strengths{};  ///< by point
   std::vector<std::string> by_simplicity{};            ///< the names of the designs
-  bool large_keys_store_more{};
   bool is_quick{};
   std::optional<BreakingPoint> breaking_point{};
   std::set<std::string> with_own_times{};     ///< the challenges whose phases the user has timed

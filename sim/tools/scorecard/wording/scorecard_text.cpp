@@ -255,6 +255,11 @@ std::string ScorecardText::describe_headroom(std::size_t design) const {
   const ScoredDesign& d = card_.designs[design];
   const ScorecardCell& cell = d.cells[d.limiting];
   const bool is_tight = !d.has_headroom() && whole_percent_used(cell) < 100;
+  if (const ResourceNeed need = cell.needs.tightest(cell.wanted_headroom);
+      is_tight && need.resource == ResourceKind::disk_space &&
+      cell.needs.disk_reserve > cell.wanted_headroom && need.demand > 1 - cell.needs.disk_reserve)
+    return fmt::format("too little disk space for compaction ({:.0f}% used, of at most {:.0f}%)",
+                       std::ceil(100 * need.demand), 100 * (1 - cell.needs.disk_reserve));
   return fmt::format("{} ({}{})",
                      cell.check.is_refuted() ? headroom_text(cell) + " only under some seeds"
                                              : (is_tight ? "only " : "") + headroom_text(cell),
