@@ -63,8 +63,8 @@ class StoredLog final : public Keys {
   mutable bool is_outdated_{true};
 };
 
-/// The sizes of the log at the start. Where no key keeps events together, as with D-Choices, the
-/// largest partition is taken to have an even share.
+/// The initial size of the event log and of its largest partition. If events are not partitioned by
+/// key, as with D-Choices, all partitions count as equally large.
 PartitionKeyExtremes extremes_of_log(const Workload& workload, const AnalyticsConfig& config,
                                      const MitigationsConfig& mitigations);
 

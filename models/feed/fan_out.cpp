@@ -68,7 +68,8 @@ void Feed::take_writes_of_round(PostToDeliver& post) {
   round_writes_.clear();
   for (std::uint64_t entries = 0; entries < post.entries_per_round && !post.remaining.empty();) {
     if (post.delivery.followers > post.entries_per_round) {
-      // Adjacent partitions often share a node, so in their order a round would wait for it.
+      // Take partitions in random order: adjacent ones often share a node, which would delay the
+      // whole round.
       const std::uint64_t bits = mix64(post.attempt.request.id.value, ++post.writes_taken);
       std::swap(post.remaining[uniform_int_below(bits, post.remaining.size())],
                 post.remaining.back());

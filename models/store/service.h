@@ -121,7 +121,7 @@ class Service : public System, public PartitionNames {
 
   Cluster& cluster_;
 
-  /// The pause after `pause` between the tries of a background write.
+  /// The next delay between the retries of a background write, given the previous one.
   static Duration next_backoff(Duration pause, Duration initial_backoff);
   /// Chooses a live replica of `source` to send a derived write; false if there is none.
   bool choose_replica_to_send_write(const Attempt& attempt, Route& source, NodeId& from) const;

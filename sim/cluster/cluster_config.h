@@ -208,7 +208,8 @@ struct ClusterConfig {
   void apply_product_timeouts(const ProductBehavior& behavior);
   /// The class of a node. It overrides nothing for a node in no class, such as one added later.
   const NodeClassConfig& class_of_node(std::size_t node_index) const;
-  /// Null if the config names no database, or a product that borrows another's costs.
+  /// The database that the config names; null without one, or if its product only uses the service
+  /// times of another database.
   const Database* own_database() const;
 };
 

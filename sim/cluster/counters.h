@@ -30,7 +30,7 @@ struct NodeCounters {
   std::int64_t written{};       ///< bytes of the replica writes of requests
   /// The part of `busy_ns` outside random pauses; 0 on a node without any.
   std::int64_t unpaused_ns{};
-  /// The CPU time of compaction and snapshots that has become due, minus that which was served.
+  /// The backlog of compaction and snapshots, in CPU time: work that is due but not yet done.
   std::int64_t deferred_ns{};
 };
 

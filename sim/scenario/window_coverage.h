@@ -4,7 +4,8 @@
 
 #include "sim/cluster/declared_time_scales.h"
 
-// Whether the window of a challenge has all that its config declares.
+// Checks that a challenge's measurement window includes the load changes, periodic work and random
+// faults of its config.
 
 namespace shardsim {
 
@@ -17,8 +18,8 @@ bool covers_background_work(const Scenario& scenario, const TimeScales& scales);
 /// The nodes or failure domains that a random fault affects on average.
 double mean_failed_units(const Scenario& scenario, const FaultConfig& fault);
 
-/// Whether a random fault lasts long enough to cause more than the usual errors, but is unlikely to
-/// begin in the window. A challenge with events of its own is about those.
+/// Whether a random fault causes significant downtime, but is too rare to occur during the run.
+/// False if the scenario has scheduled events, since it then tests those.
 bool misses_random_fault(const Scenario& scenario, const FaultConfig& fault);
 
 /// What the window lacks, with its setting, such as "the change at 10s

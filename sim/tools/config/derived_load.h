@@ -22,7 +22,7 @@ DerivedLoad derive_load(const ConfigFile& config, bool keeps_problem_rate);
 void apply_derived_load(const DerivedLoad& load, const SettingResolver& resolver,
                         StatedSettings& stated);
 
-/// Says where the rate comes from; empty unless it is derived.
+/// The output line that explains a request rate which was computed rather than stated; else empty.
 std::string derived_load_line(const ConfigFile& config);
 
 }  // namespace shardsim

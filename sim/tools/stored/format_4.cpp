@@ -7,8 +7,8 @@
 #include "sim/config/removed_names.h"
 #include "sim/tools/stored/steps.h"
 
-// Up to format 4, configs had the kDroppedSettings. Their values stay as the labels of swept
-// points.
+// Migrates format 4 by removing the kDroppedSettings from stored configs. A sweep over one of them
+// keeps its values as the labels of its points.
 
 namespace shardsim {
 
