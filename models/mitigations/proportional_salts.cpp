@@ -70,16 +70,26 @@ std::uint32_t ProportionalSalts::suffix_of(const Key& key, std::uint32_t salt) c
 void ProportionalSalts::record(const KeyAccess& access, Time now) {
   std::uint32_t& index = index_.add(access.key);
   if (index == 0) {
-    tracked_.push_back({.key = access.key, .record = access.record});
+    tracked_.push_back({.key = access.key,
+                        .record = access.record,
+                        .work_until_review_ns = max_unreviewed_work_ns(1)});
     index = static_cast<std::uint32_t>(tracked_.size());
   }
   TrackedKey& tracked = tracked_[index - 1];
-  Usage& usage = access.is_read == stores_copies_ ? tracked.divided : tracked.undivided;
+  const bool is_divided = access.is_read == stores_copies_;
+  Usage& usage = is_divided ? tracked.divided : tracked.undivided;
   ++usage.accesses;
   usage.work_ns += access.work_ns;
+  if (is_divided) tracked.work_until_review_ns -= access.work_ns;
 
-  if (load_.accesses >= next_plan_accesses_ || now >= next_plan_time_) [[unlikely]]
+  const bool is_piling_up =
+      tracked.work_until_review_ns < 0 && tracked.divided.accesses >= HotKeys::kMinRequests;
+  if (is_piling_up || load_.accesses >= next_plan_accesses_ || now >= next_plan_time_) [[unlikely]]
     plan(load_, now);
+}
+
+double ProportionalSalts::max_unreviewed_work_ns(std::uint32_t salts) const {
+  return salts * static_cast<double>(config_.window.count()) / 2;
 }
 
 void ProportionalSalts::plan(ClusterLoad& load, Time now) {
@@ -104,10 +114,11 @@ void ProportionalSalts::review_keys() {
   if (cluster_work_ns_ <= 0) return;
   const std::uint32_t max_count = std::min(layout_.node_count(), kMaxSalts);
   for (std::uint32_t i = 0; i < tracked_.size(); ++i) {
-    const TrackedKey& tracked = tracked_[i];
+    TrackedKey& tracked = tracked_[i];
     if (tracked.accesses() < kMinAccessesForNodeLoad) continue;
     const std::uint32_t had = count_of(tracked.key);
     const std::uint32_t count = needed_count(tracked, max_count);
+    tracked.work_until_review_ns = max_unreviewed_work_ns(count);
     if (count < had) drop_salts(tracked.key, count);
     for (std::uint32_t salt = 0; salt < std::min(had, count); ++salt) {
       add_to_nodes(tracked, count,

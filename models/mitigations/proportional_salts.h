@@ -22,8 +22,9 @@ namespace shardsim {
 /// hot keys.
 ///
 /// Work is counted in rounds of a fixed number of the cluster's accesses, so the result depends on
-/// shares and not on the rate. Allocates only when the tracked keys or the salts reach a new
-/// maximum.
+/// shares and not on the rate. A round of a large cluster is long, so a key whose salts each take
+/// half of `hot.window` in CPU time is reviewed at once. Allocates only when the tracked keys or
+/// the salts reach a new maximum.
 class ProportionalSalts {
  public:
   /// A suffix is below this number; see KeyScheme::salted_record(). Suffix 0 is the key itself.
@@ -78,6 +79,7 @@ class ProportionalSalts {
     Key record{};
     Usage divided{};
     Usage undivided{};
+    double work_until_review_ns{};  ///< of the divided work
 
     double accesses() const { return divided.accesses + undivided.accesses; }
   };
@@ -95,6 +97,7 @@ class ProportionalSalts {
   void review_keys();
   void grow_keys();
   void schedule_next_plan(Time now);
+  double max_unreviewed_work_ns(std::uint32_t salts) const;
   std::uint32_t needed_count(const TrackedKey& tracked, std::uint32_t max_count) const;
   void drop_salts(const Key& key, std::uint32_t kept_count);
   void add_salts(const TrackedKey& tracked, std::uint32_t count);

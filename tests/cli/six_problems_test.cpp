@@ -31,7 +31,7 @@ struct DesignProblem {
 constexpr DesignProblem kDesignProblems[] = {
     {"kv_store", "keys", "composite, coalescing, salts", "ring"},
     {"time_series", "devices", "device, salts", "device"},
-    {"feed", "users", "hybrid", "on write"},
+    {"feed", "users", "hybrid", "on read"},
     {"video", "videos", "global, copies", "by video"},
     {"analytics", "clients", "client, salts", "by client"},
     {"orders", "customers", "by order ID", "by customer"}};

@@ -27,6 +27,7 @@ constexpr Key kWhale{.hash = 1, .position = 0};
 class SaltedByLoad {
  public:
   static constexpr double kShare = 0.001;
+  double work_ns{1};  ///< of each access
 
   SaltedByLoad(ClusterLoad& load, bool stores_copies, std::uint32_t nodes = 1000)
       : load_(load),
@@ -42,8 +43,8 @@ class SaltedByLoad {
 
   void access(const Key& key, bool is_read, Time now = kStart) {
     ++load_.accesses;
-    ++load_.work_ns;
-    salts_.record({key, key, is_read, 1}, now);
+    load_.work_ns += work_ns;
+    salts_.record({key, key, is_read, work_ns}, now);
   }
   /// In each 1,000 accesses kWhale has this many. The others go to keys that are never seen again.
   void repeat(int writes, int reads, int thousands = 150) {
@@ -83,6 +84,18 @@ TEST(ProportionalSalts, CountIsTheKeysShareOverTheHotShare) {
       EXPECT_LE(table.count(), permille);
       EXPECT_GE(table.count(), 0.93 * permille);
     }
+  }
+}
+
+TEST(ProportionalSalts, KeyThatTurnsHotIsSaltedBeforeItsWorkOutlastsTheWindow) {
+  constexpr int kAccessesPerWindow = 200;  // a round has 3,000
+  for (const int thousands : {30, 31, 32}) {
+    ClusterLoad load;
+    SaltedByLoad table{load, false};
+    table.work_ns = static_cast<double>(HotConfig{}.window.count()) / kAccessesPerWindow;
+    table.repeat(0, 0, thousands);
+    for (int i = 0; i < kAccessesPerWindow; ++i) table.access(kWhale, false);
+    EXPECT_GT(table.count(), 1) << thousands;
   }
 }
 
