@@ -13,9 +13,8 @@ namespace shardsim {
 
 namespace {
 
-/// A class is sampled separately if it is rarer than this, and takes this multiple of an average
-/// request's demand on some resource.
-constexpr double kRareShare = 0.01;
+/// A class is sampled separately if it is rarer than kRareShare, and takes this multiple of an
+/// average request's demand on some resource.
 constexpr double kExpensiveFactor = 10;
 
 ResourceTimes squared_times(ResourceTimes times) {
@@ -239,6 +238,12 @@ RequestDemand measure_demand(const Scenario& scenario, double precision,
                .is_steady_state = true});
   mix.add_quotas(precision);
   demand.requests += run.sent();
+  return demand;
+}
+
+RequestDemand survey_demand(const Scenario& scenario) {
+  RequestDemand demand;
+  ClassSampler{scenario}.survey(demand);
   return demand;
 }
 

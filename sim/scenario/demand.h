@@ -60,6 +60,9 @@ double max_events_for_queues(std::size_t queues);
 RequestDemand measure_demand(const Scenario& scenario, double precision,
                              const RequestDemand* similar = nullptr);
 
+/// Only the rare classes and the parts by operation of a demand, from a few requests of each class.
+RequestDemand survey_demand(const Scenario& scenario);
+
 /// Whether some requests are so rare that a run may draw too few of them.
 bool has_rare_requests(const Scenario& scenario);
 

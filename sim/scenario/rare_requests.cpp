@@ -73,6 +73,11 @@ class StratifiedWorkload final : public DerivedWorkload {
 
 }  // namespace
 
+double RareClass::recovery_time_s(double utilization) const {
+  constexpr double kMinIdleShare = 0.05;
+  return burst_s / std::max(1 - utilization, kMinIdleShare);
+}
+
 bool is_rare_class(std::span<const RareClass> rare_classes, std::size_t request_class) {
   return std::ranges::binary_search(rare_classes, request_class, {}, &RareClass::index);
 }

@@ -12,6 +12,8 @@ namespace shardsim {
 
 class Scenario;
 
+inline constexpr double kRareShare = 0.01;
+
 /// A class of requests that is both rare and expensive; see Workload::request_classes().
 struct RareClass {
   std::size_t index{};
@@ -22,6 +24,9 @@ struct RareClass {
   PerResource<double> cost_s{};  ///< one request's demand, as in ResourceDemand::mean_s
 
   bool is_expected_among(double requests) const { return share * requests >= 1; }
+  /// The time to drain the queue that one request causes, while other requests keep the bottleneck
+  /// at `utilization`.
+  double recovery_time_s(double utilization) const;
 };
 
 /// `rare_classes` is sorted by index.

@@ -83,7 +83,7 @@ class CapacitySearch {
     recommend_sized_designs(config_, all);
     if (options_.answered) options_.answered(all);
     if (all.best < count && options_.explain && !config_.notes.is_quick &&
-        !designs_[all.best].design().has_cells()) {
+        designs_[all.best].design().challenges().size() == 1) {
       double events = 0;
       for (const DesignCapacity& design : designs_) events += design.events();
       run_further_searches(config_, options_, designs_[all.best], events, all);

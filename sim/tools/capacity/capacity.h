@@ -31,7 +31,7 @@ struct CapacityOptions {
   std::vector<Expectation> objective{};  ///< the SLO; may be empty
   std::optional<Rate> rate{};  ///< if set, search for the fewest nodes that sustain this rate
   std::uint32_t seeds{1};      ///< a limit holds under each
-  /// The seeds whose mean max throughput ranks the designs, unless their trials are cells.
+  /// The seeds whose mean max throughput ranks the designs, unless they face several challenges.
   std::uint32_t ranking_seeds{5};
   std::uint32_t jobs{0};                         ///< number of worker threads; 0 for one per core
   std::function<void(double share)> progress{};  ///< optional progress callback, from any thread

@@ -75,8 +75,8 @@ DesignCapacity::DesignCapacity(const ConfigFile& config, std::size_t point,
       options_(options),
       after_full_trial_(std::move(after_full_trial)),
       design_(SearchedDesign::in_challenges(config, point, options.rate.has_value())) {
-  // A cell has no bound from which the demand alone could give another seed's limit.
-  const bool has_one_limit = options.rate || design_.has_cells();
+  // Several challenges have no common bound from which another seed's limit would follow.
+  const bool has_one_limit = options.rate || design_.challenges().size() > 1;
   by_seed_.resize(has_one_limit
                       ? 1
                       : std::max(options.seeds, config.notes.is_quick ? 1 : options.ranking_seeds));
@@ -187,8 +187,9 @@ SearchAxis DesignCapacity::size_axis() const {
       count_axis(min_cluster_size(design_, options_.spare), max_searched_nodes(design_),
                  design_.nodes_per_shard(), options_.tolerance);
   axis.last_resort = design_.nodes();
-  if (!design_.has_cells()) {
-    // With an even load, this many nodes would be fully utilized.
+  if (!config_.first->challenge.on) {
+    // Only cells have short runs to climb from the smallest size. With an even load, this many
+    // nodes would be fully utilized.
     axis.first =
         std::max(axis.first, design_.request_rate({.rate = sized_rate()}) * design_.nodes() *
                                  design_.rough_demand().resources[ResourceKind::cpu].mean_s);
@@ -247,7 +248,8 @@ void DesignCapacity::search_size(const RunOptions& options) {
     result_.limit_of_other_checks = limit_of_other_checks(*found.bracket.failed, options);
   result_.sized = std::move(found.sized);
   if (result_.sized.nodes > 0) describe_sized_cluster();
-  result_.is_estimate = !design_.has_cells() && !can_run_confirm(design_.rough_demand());
+  result_.is_estimate =
+      !design_.course().has_stated_times && !can_run_confirm(design_.rough_demand());
   events_ += trials.events();
 }
 
@@ -304,7 +306,7 @@ void DesignCapacity::describe_load_margin(const LoadOutcome& passed) {
     return;
   }
   // The rate of a stored cell may include what its challenge adds.
-  if (point_.closed_loop || (config_.resolved && design_.has_cells())) return;
+  if (point_.closed_loop || (config_.resolved && config_.first->challenge.on)) return;
   const double rate = design_.rate();
   result_.load_margin = passed.load / rate - 1;
   // Each challenge's trial closest to the configured rate gives its demand there.

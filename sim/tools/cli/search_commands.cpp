@@ -200,7 +200,12 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   if (options.is_configured_rate) options.rate = configured_rate_for_sizing(config);
   options.run_command = run_command_of(arguments, config);
   options.seeds = arguments.seeds > 0 ? arguments.seeds : config.replications;
-  if (arguments.seeds > 0 || config.replications > 1) options.ranking_seeds = options.seeds;
+  // A challenge is searched as its scorecard runs it: under one seed, and with no further
+  // questions.
+  const bool is_of_scorecard = config.first->challenge.on;
+  if (arguments.seeds > 0 || config.replications > 1 || is_of_scorecard)
+    options.ranking_seeds = options.seeds;
+  if (is_of_scorecard) options.explain = false;
   options.confirms = arguments.seeds == 0 && config.notes.confirms_close_answers();
   if (!arguments.tolerance.empty()) options.tolerance = parse_tolerance_option(arguments.tolerance);
   options.objective = slo_from_option_or_config(arguments.objective, config);

@@ -104,7 +104,7 @@ void DesignTrials::add_spare_failure(const TrialPoint& point, TrialPlan& planned
   const auto brief = [&] {
     return plan(point, design_.rough_demand(point.nodes), {.is_brief = true}).scenario;
   };
-  add_spare_failure(point, planned.scenario, brief, {.aged_workload = design_.course().is_steady});
+  add_spare_failure(point, planned.scenario, brief, {.aged_workload = true});
 }
 
 TrialPlan DesignTrials::plan(const TrialPoint& point, const RequestDemand& demand,
@@ -113,8 +113,7 @@ TrialPlan DesignTrials::plan(const TrialPoint& point, const RequestDemand& deman
   // Other requests stand in for the load of the rare classes that the run lacks.
   const double absent = demand.load_absent_from(
       design_.request_rate(point) * seconds(planned.window()), demand.bottleneck().kind);
-  if (absent <= kDemandPrecision || !design_.course().is_steady || !can_run_confirm(demand))
-    return planned;
+  if (absent <= kDemandPrecision || !can_run_confirm(demand)) return planned;
   TrialPoint raised = point;
   raised.rate = (point.rate > 0 ? point.rate : design_.rate()) / (1 - std::min(absent, 0.5));
   return plan_trial(design_, raised, demand, shape);
@@ -130,11 +129,10 @@ DesignTrials::BurstRun DesignTrials::run_burst(const TrialPoint& point, const Re
       planned.scenario,
       {.aged_workload = true, .rare_requests = &rare, .early_failure = &only_by_memory}, false);
   const std::optional<Saturation>& overload = run.window()->overload;
-  BurstRun result{
-      .error_rate = run[kErrorRate],
-      .window_s = seconds(planned.window()),
-      .recovery_s = recovery_time_s(burst, design_.request_rate(point) / demand.bound()),
-      .ends_overloaded = overload.has_value()};
+  BurstRun result{.error_rate = run[kErrorRate],
+                  .window_s = seconds(planned.window()),
+                  .recovery_s = burst.recovery_time_s(design_.request_rate(point) / demand.bound()),
+                  .ends_overloaded = overload.has_value()};
   result.collapses = overload && (overload->sign == Saturation::Sign::request_memory ||
                                   result.window_s >= 2 * result.recovery_s);
   return result;
@@ -186,17 +184,26 @@ void DesignTrials::add_errors_of_bursts(const TrialPoint& point, const RequestDe
 }
 
 /// A light load is cheap to simulate, so it runs to its end and reports its whole error rate.
-double DesignTrials::max_errors_in(const TrialPlan& plan, const TrialPoint& point,
+double DesignTrials::max_errors_in(const Scenario& trial, const TrialPoint& point,
                                    double load) const {
   constexpr double kLightLoad = 0.25;
   const Goal goal = goal_of(terms_.slo);
   const auto has_own_bound = [&](const Operation& o) { return goal.has_own_error_bound(o.name); };
   if (load < kLightLoad || design_.course().is_trace || is_waived(DesignCheck::errors) ||
-      std::ranges::any_of(plan.scenario.operations(), has_own_bound))
+      std::ranges::any_of(trial.operations(), has_own_bound))
     return HUGE_VAL;
   // The allowance for chance in the number of requests is far above its standard error.
   return goal.allowed_error_rate() *
-         (1.1 * design_.request_rate(point) * seconds(plan.window()) + 100);
+         (1.1 * design_.request_rate(point) * seconds(trial.duration - trial.warmup) + 100);
+}
+
+LoadOutcome DesignTrials::run_as_stated(const TrialPoint& point, const TrialEffort& effort) {
+  Scenario trial = design_.scenario(point, effort.may_be_short);
+  add_spare_failure(point, trial, [&] { return design_.scenario(point); }, {});
+  const double load =
+      effort.demand != nullptr ? design_.request_rate(point) / effort.demand->bound() : 0;
+  const EarlyFailure early{max_errors_in(trial, point, load), trial.duration - trial.warmup};
+  return judged(measure(trial, {.early_failure = &early}, effort.measures_overload), point.rate);
 }
 
 LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort& effort) {
@@ -212,7 +219,7 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
   const bool has_tail = bounds_latency(terms_.slo);
   TrialShape shape{.measures_tail = has_tail, .counts_errors = effort.counts_errors && !has_tail};
   TrialPlan planned = plan(point, demand, shape);
-  if (effort.may_be_short && design_.course().is_steady) {
+  if (effort.may_be_short) {
     shape.is_brief = true;
     TrialPlan brief = plan(point, demand, shape);
     shape.is_brief = 3 * brief.window() < 2 * planned.window();
@@ -222,25 +229,23 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
 
   // A queue that grows far slower than the bound predicts may level off, as with coalescing.
   constexpr double kMinShareOfExcess = 1.0 / 3;
-  const EarlyFailure early{max_errors_in(planned, point, load),
+  const EarlyFailure early{max_errors_in(planned.scenario, point, load),
                            time_to_show_overload(planned, demand, load),
                            kMinShareOfExcess * (load - 1)};
   const RareRequests rare{demand.rare_classes};
-  const bool is_steady = design_.course().is_steady;
-  LoadOutcome outcome =
-      judged(measure(planned.scenario,
-                     {.aged_workload = is_steady,
-                      .rare_requests = is_steady && !rare.classes.empty() ? &rare : nullptr,
-                      .early_failure = &early},
-                     effort.measures_overload),
-             point.rate);
+  LoadOutcome outcome = judged(measure(planned.scenario,
+                                       {.aged_workload = true,
+                                        .rare_requests = rare.classes.empty() ? nullptr : &rare,
+                                        .early_failure = &early},
+                                       effort.measures_overload),
+                               point.rate);
   // A rate limit's burst allowance can outlast a trial, which then sees no throttled request.
   const ResourceDescription& limit = description_of(ResourceKind::key_rate);
   if (outcome.passes() && (*outcome.metrics)[limit.utilization] > 1 &&
       !is_waived(DesignCheck::errors) &&
       std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
     outcome.failure = limit.phrase() + " is saturated";
-  if (outcome.passes() && is_steady && can_run_confirm(demand))
+  if (outcome.passes() && can_run_confirm(demand))
     add_errors_of_bursts(point, demand, seconds(planned.window()), outcome);
   outcome.is_short = shape.is_brief;
   return outcome;
@@ -248,10 +253,8 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
 
 LoadOutcome DesignTrials::run(TrialPoint point, const TrialEffort& effort) {
   point.has_spare_failure = terms_.spare.any() && point.challenge == 0;
-  if (!design_.has_cells()) return run_planned(point, effort);
-  Scenario cell = design_.cell(point, effort.may_be_short && !point.has_spare_failure);
-  add_spare_failure(point, cell, [&] { return design_.cell(point, false); }, {});
-  return judged(measure(cell, {}, true), point.rate);
+  return design_.course().has_stated_times ? run_as_stated(point, effort)
+                                           : run_planned(point, effort);
 }
 
 LoadOutcome DesignTrials::run_or_invalid(const TrialPoint& point, const TrialEffort& effort,

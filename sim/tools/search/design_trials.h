@@ -25,7 +25,7 @@ struct TrialTerms {
   std::function<void(const LoadOutcome&, std::uint32_t seed)> finished{};
 };
 
-/// How much a trial that is no cell measures.
+/// How much a trial measures.
 struct TrialEffort {
   bool may_be_short{};
   bool counts_errors{};          ///< see TrialShape
@@ -69,7 +69,8 @@ class DesignTrials {
   LoadOutcome run_or_invalid(const TrialPoint& point, const TrialEffort& effort, double value);
   TrialPlan plan(const TrialPoint& point, const RequestDemand& demand,
                  const TrialShape& shape) const;
-  double max_errors_in(const TrialPlan& plan, const TrialPoint& point, double load) const;
+  double max_errors_in(const Scenario& trial, const TrialPoint& point, double load) const;
+  LoadOutcome run_as_stated(const TrialPoint& point, const TrialEffort& effort);
   LoadOutcome run_planned(const TrialPoint& point, const TrialEffort& effort);
   BurstRun run_burst(const TrialPoint& point, const RequestDemand& demand, const RareClass& burst);
   bool collapses_at_lower_rate(TrialPoint point, const RequestDemand& demand,

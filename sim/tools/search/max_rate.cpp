@@ -25,7 +25,8 @@ class RateFinder {
 
   MaxRate find(const SearchGoal* with_headroom) && {
     const double requests_before = trials_.requests();
-    if (design_.has_cells()) {
+    // The demand is that of the first challenge, and says little about the others.
+    if (tests_.size() > 1) {
       constexpr double kMaxSearchedRate = 1e12;
       search_along(rate_axis(design_.rate(), kMaxSearchedRate, search_.tolerance));
     } else {
@@ -73,7 +74,7 @@ class RateFinder {
     const LoadOutcome& failed = result_.bracket.failed.value();
     if (found_.rate < below_bound_)
       found_.burst_of = (failed.burst_of.empty() ? passed : failed).burst_of;
-    if (found_.rate == below_bound_ && (!has_slo_ || passed.slo_ratio <= kLooseSlo))
+    if (found_.rate == below_bound_ && passed.slo_ratio <= kLooseSlo)
       found_.basis = Basis::confirmed;
     if (!can_run_confirm(found_.demand) || !can_budget_decide(found_.demand))
       found_.basis = Basis::estimate;
@@ -87,7 +88,7 @@ class RateFinder {
         trials_.at_rate(request, search_.nodes,
                         {.counts_errors = true,
                          .measures_overload = request.value != above_bound_,
-                         .demand = &found_.demand,
+                         .demand = below_bound_ > 0 ? &found_.demand : nullptr,
                          .review = [this](LoadOutcome& own) { weigh_demand(own); }});
     const auto [known, is_new] = passes_.try_emplace(request.value, trial.passes());
     contradictions_ += known->second != trial.passes() ? 1 : 0;
@@ -116,7 +117,8 @@ class RateFinder {
   void add_rate_with(const SearchGoal& headroom) {
     const LoadOutcome& passed = result_.bracket.passed.value();
     const double wanted = 1 - headroom.headroom.value_or(0);
-    if (found_.rate <= below_bound_ &&
+    // The bound knows neither events nor what a challenge adds.
+    if (found_.rate <= below_bound_ && !design_.course().has_stated_times &&
         passed.space_usage <= passed.needs.allowed_demand(ResourceKind::disk_space, 1 - wanted)) {
       result_.with_headroom = std::min(found_.rate, wanted * design_.bound(found_.demand));
       return;

@@ -151,6 +151,7 @@ void SearchedDesign::read_course(const Scenario& scenario, const Workload& workl
   c.has_brief_peaks = scales.rate && (at_peak == nullptr || !at_peak->boolean);
   c.is_steady = scenario.has_static_cluster_and_placement() &&
                 !(c.has_brief_peaks && !scales.rate->steps.empty());
+  c.has_stated_times = !c.is_steady;
   c.adapts_in = scales.adapts_in;
   c.cancels_hedges = scenario.clients.hedge.on && scenario.clients.hedge.cancel;
   c.inserts = !c.is_trace && workload.popularity().key_count > workload.key_count();
@@ -180,7 +181,9 @@ SearchedDesign SearchedDesign::in_challenges(const ConfigFile& config, std::size
   design.cells_ = &config;
   design.design_ = without_challenge(first.values);
   design.replaces_closed_loop_ = first.closed_loop;
+  design.course_.has_stated_times = true;
   design.rate_.per_s /= first.challenge_rate_factor;
+  design.peak_requests_per_unit_ *= first.challenge_rate_factor;
   design.challenges_ = {scenario.challenge.name};
   // Those that can end the search at once come early.
   std::vector<std::string> later;
@@ -220,21 +223,23 @@ SweepValues SearchedDesign::settings_at(const TrialPoint& point) const {
   return values;
 }
 
-Scenario SearchedDesign::cell(const TrialPoint& point, bool may_be_short) const {
-  ConfigFile config = config_of_cell(*cells_, {design_, challenges_[point.challenge], point.seed},
-                                     {}, settings_at(point));
-  if (may_be_short) make_short_run(config, 0);
-  return config.scenario(0);
-}
-
 bool SearchedDesign::is_impossible(const TrialPoint& point) const {
   return point.challenge > 0 &&
          is_challenge_impossible(*cells_, {design_, challenges_[point.challenge]}, challenges_[0],
                                  settings_at(point));
 }
 
-Scenario SearchedDesign::scenario(const TrialPoint& point) const {
-  return has_cells() ? cell(point, false) : scenario(point, run_);
+Scenario SearchedDesign::scenario(const TrialPoint& point, bool may_be_short) const {
+  if (cells_ == nullptr) {
+    Scenario plain = scenario(point, run_);
+    if (point.has_spare_failure && plain.system_properties().has_leaders)
+      plain.warmup = std::max(plain.warmup, std::min(kFailoverTime, plain.duration / 2));
+    return plain;
+  }
+  ConfigFile config = config_of_cell(*cells_, {design_, challenges_[point.challenge], point.seed},
+                                     {}, settings_at(point));
+  if (may_be_short && !point.has_spare_failure) make_short_run(config, 0);
+  return config.scenario(0);
 }
 
 Scenario SearchedDesign::scenario(const TrialPoint& point, JsonValue settings,

@@ -38,6 +38,8 @@ struct TrialPoint {
 struct LoadCourse {
   /// Neither the cluster nor the rate changes at a stated time, so a trial may have any length.
   bool is_steady{};
+  /// Events, steps or the phases of a challenge have stated times, which a trial keeps.
+  bool has_stated_times{};
   bool is_trace{};
   bool ramps{};   ///< the design adapts during a warm-up at lower rates
   bool varies{};  ///< the load or the nodes' speed changes over time, so trials should be long
@@ -65,10 +67,6 @@ class SearchedDesign {
 
   /// In the order of their first runs. The one challenge of a config that names none has no name.
   const std::vector<std::string>& challenges() const { return challenges_; }
-  /// Whether its trials are the cells of a scorecard, which have their own window.
-  bool has_cells() const { return cells_ != nullptr; }
-  /// Throws UsageError if the config is invalid at this point.
-  Scenario cell(const TrialPoint& point, bool may_be_short) const;
   /// Whether a scorecard leaves out this challenge, since the cluster cannot face it.
   bool is_impossible(const TrialPoint& point) const;
 
@@ -77,7 +75,9 @@ class SearchedDesign {
   /// several steps, replaces the rate. Throws UsageError if the config is invalid at this point.
   Scenario scenario(const TrialPoint& point, JsonValue settings,
                     std::span<const RateStep> ramp = {}) const;
-  Scenario scenario(const TrialPoint& point) const;
+  /// The point's challenge with the times that the config states; a short run of it if it has one
+  /// and `may_be_short`. Throws UsageError if the config is invalid at this point.
+  Scenario scenario(const TrialPoint& point, bool may_be_short = false) const;
 
   double rate() const { return rate_.per_s; }  ///< as configured, without what a challenge adds
   /// The requests per second at the peak of a point's load.
@@ -123,7 +123,7 @@ class SearchedDesign {
   std::string folder_;
   const Registries* registries_;
   JsonValue run_;
-  const ConfigFile* cells_{};
+  const ConfigFile* cells_{};  ///< resolves the challenges at each point; null if `run_` is all
   Selection design_;
   std::vector<std::string> challenges_{""};
   bool replaces_closed_loop_{};

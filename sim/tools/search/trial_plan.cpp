@@ -112,7 +112,7 @@ class WindowPlanner {
                  shape_.counts_errors && !shape_.is_brief ? kErrorEvents / events_per_s_ : 0);
     if (shape_.burst != nullptr) {
       // Its effect must have ended halfway through the run. A request that times out is repeated.
-      const double recovery_s = recovery_time_s(*shape_.burst, rate_ / demand_.bound());
+      const double recovery_s = shape_.burst->recovery_time_s(rate_ / demand_.bound());
       const bool is_repeated = recovery_s > seconds(scenario_.clients.timeout);
       window_s = min_s = std::max(
           kMinRequests / rate_, 2 * recovery_s * (is_repeated ? scenario_.clients.retries + 1 : 1));
@@ -182,19 +182,12 @@ bool can_budget_decide(const RequestDemand& demand) {
   return 2 * std::sqrt((1 + demand.variance) / affordable_requests(demand)) <= kConfirmAbove - 1;
 }
 
-double recovery_time_s(const RareClass& request, double utilization) {
-  constexpr double kMinIdleShare = 0.05;
-  return request.burst_s / std::max(1 - utilization, kMinIdleShare);
-}
-
 TrialPlan plan_trial(const SearchedDesign& design, const TrialPoint& point,
                      const RequestDemand& demand, const TrialShape& shape) {
   const LoadCourse& course = design.course();
   JsonValue settings = design.config();
   if (!course.is_steady) {
     Scenario scenario = design.scenario(point, settings);
-    if (point.has_spare_failure && scenario.system_properties().has_leaders)
-      scenario.warmup = std::max(scenario.warmup, std::min(kFailoverTime, scenario.duration / 2));
     const Duration window = scenario.duration - scenario.warmup;
     return {std::move(scenario), window};
   }

@@ -6,7 +6,7 @@
 
 namespace shardsim {
 
-// The warm-up and the window of a trial whose config states no challenge. They follow from the
+// The warm-up and the window of a trial whose config states no times. They follow from the
 // demand and the time scales; docs/run_length.md has the rules.
 
 /// What a trial's window must measure.
@@ -37,9 +37,5 @@ Duration time_to_show_overload(const TrialPlan& plan, const RequestDemand& deman
 bool can_run_confirm(const RequestDemand& demand);
 /// Whether the longest trial measures the load well enough to tell a bound from kConfirmAbove.
 bool can_budget_decide(const RequestDemand& demand);
-
-/// The time to drain the queue that one rare request causes, while other requests keep the
-/// bottleneck at `utilization`.
-double recovery_time_s(const RareClass& request, double utilization);
 
 }  // namespace shardsim
