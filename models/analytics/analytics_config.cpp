@@ -55,14 +55,15 @@ void AnalyticsConfig::describe_partition_settings(Fields& settings) {
   // same dashboard. The least-loaded schemes therefore default to few partitions. describe() runs
   // more than once; later calls must keep a value that the user set.
   const bool is_default = partitions == default_partitions_;
-  default_partitions_ = routes_to_least_loaded_partition() && nodes_ > 0
-                            ? std::clamp(nodes_, 2U, LogPartitions::kMaxPartitions)
-                            : kDefaultPartitions;
+  default_partitions_ =
+      routes_to_least_loaded_partition() && nodes_ > 0
+          ? std::clamp(nodes_, 2U, LogPartitions::kMaxPartitions)
+          : std::clamp(4 * nodes_, kDefaultPartitions, LogPartitions::kMaxPartitions);
   if (is_default) partitions = default_partitions_;
   auto_partitions_.describe(
       settings, "partitions", partitions,
-      "Number of log partitions. With partial_key_grouping, d_choices and w_choices the "
-      "default is the number of nodes. \"auto\": 4 per node, up to 4,096.",
+      "Number of log partitions. \"auto\": 4 per node, up to 4,096. The default is that, but at "
+      "least 1,024; with partial_key_grouping, d_choices and w_choices it is the number of nodes.",
       {2, LogPartitions::kMaxPartitions});
   static constexpr std::array<Option, 2> kPlacements{
       {{"even", "every node has the same number of first replicas, to within one, as in Kafka"},

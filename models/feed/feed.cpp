@@ -94,6 +94,7 @@ const SystemKind feed{
 Feed::Feed(const StoreConfig& store, const FeedConfig& config, const SystemInput& input)
     : ServiceByRows(input, store, feed.operations),
       config_(config),
+      post_classes_(dynamic_cast<const FeedStream&>(input.workload).post_classes()),
       graph_(dynamic_cast<const FeedStream&>(input.workload).graph()),
       watched_(dynamic_cast<const FeedStream&>(input.workload).watched_user()),
       rule_(config, graph_, input.workload),
@@ -135,6 +136,23 @@ void Feed::report(SystemReport& report) const {
   Service::report(report);
   cache_.report(report);
   report.diverted = true;  // most of a request's work is at other users' nodes
+  if (post_classes_.size() > 0) {
+    report.heavy_draws = {operation_named("post"),
+                          counts_.relative_error_of_writes(variance_of_fan_out())};
+  }
+}
+
+double Feed::variance_of_fan_out() const {
+  constexpr std::uint64_t kMedianBits = std::uint64_t{1} << 63;
+  double mean = 0;
+  double mean_square = 0;
+  for (std::size_t c = 0; c < post_classes_.size(); ++c) {
+    const auto pushed =
+        static_cast<double>(pushed_followers_of(post_classes_.draw_author(c, kMedianBits)));
+    mean += post_classes_.share_of_posts(c) * pushed;
+    mean_square += post_classes_.share_of_posts(c) * pushed * pushed;
+  }
+  return std::max(mean_square - mean * mean, 0.0);
 }
 
 void Feed::describe_metrics(MetricSink& sink) const {

@@ -1,6 +1,7 @@
 #include "models/feed/feed_counts.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/engine/distribution.h"
 #include "sim/metrics/metric_sink.h"
@@ -13,9 +14,16 @@ void FeedCounts::register_counters(RunCounters& run_counters) {
   run_counters.add(posts_, followers_, deliveries_, messages_, dropped_, pages_, stale_pages_);
   run_counters.call_when_warmup_ends([this] {
     max_backlog_ = backlog_;
+    drawn_ = {};
     for (Lag* lag : {&lags_.to_half, &lags_.to_99_percent, &lags_.to_all, &lags_.watched})
       lag->begin_measurement();
   });
+}
+
+double FeedCounts::relative_error_of_writes(double variance) const {
+  constexpr double kStandardErrors = 1.96;
+  // Each post also writes its tweet.
+  return kStandardErrors * ratio(std::sqrt(variance * drawn_.posts), drawn_.pushed + drawn_.posts);
 }
 
 void FeedCounts::record_fan_out_start(const Delivery& delivery) {

@@ -26,10 +26,15 @@ struct Delivery {
 class FeedCounts {
  public:
   void register_counters(RunCounters& run_counters);
-  void record_post(std::uint64_t followers) {
+  /// `pushed` counts the followers to whose timelines the post is written.
+  void record_post(std::uint64_t followers, std::uint64_t pushed) {
     ++posts_;
     followers_ += followers;
+    ++drawn_.posts;
+    drawn_.pushed += static_cast<double>(pushed);
   }
+  /// HeavyDraws::relative_error of the writes per post, given the variance of one post's `pushed`.
+  double relative_error_of_writes(double variance) const;
   /// Records the watched user's follower and followee counts.
   void record_watched_user_degrees(std::uint64_t followers, std::uint64_t follows) {
     watched_followers_ = static_cast<double>(followers);
@@ -68,6 +73,13 @@ class FeedCounts {
   /// Ends the large deliveries that still progress, at their mean rate so far.
   Estimates finish_by_estimate(Lags& lags, Time now) const;
 
+  /// A sampled run does not scale these up, unlike the counters.
+  struct Drawn {
+    double posts{};
+    double pushed{};
+  };
+
+  Drawn drawn_;
   std::uint64_t posts_{};
   std::uint64_t followers_{};  ///< sum of the author's follower count over all posts
   std::uint64_t deliveries_{};

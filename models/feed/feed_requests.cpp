@@ -125,13 +125,12 @@ Task<Reply> Feed::post_tweet(CoordinatedRequest coordinated) {
   known = number;
   written.version = number;
   if (duplicate) co_return written;
-  counts_.record_post(graph_.followers(author));
+  const std::uint64_t readers = pushed_followers_of(author);
+  counts_.record_post(graph_.followers(author), readers);
   newest_.add(users_.key_of_user(author)).stored = number;
   cache_.log_change(tweet_or_page_cache_key(author, kLastPage), simulation().now());
   invalidate_pages(tweets_, key_of_posts(author, Posts::stored), r);
   invalidate_pages(timelines_, key_of_posts(author, Posts::stored), r);
-  const std::uint64_t readers =
-      graph_.followers_among(author, rule_.user_number_limit_for_push_delivery(author));
   if (readers > 0) fan_out_post(*coordinated.attempt, number, readers);
   co_return written;
 }

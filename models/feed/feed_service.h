@@ -11,6 +11,7 @@
 #include "models/feed/audience.h"
 #include "models/feed/feed_counts.h"
 #include "models/feed/feed_stream.h"
+#include "models/feed/post_classes.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/operation_rows.h"
 #include "sim/cluster/key_map.h"
@@ -158,6 +159,13 @@ class Feed final : public ServiceByRows<Feed> {
   static constexpr Duration kRetryDelay = 10ms;
 
   const FeedConfig& config_;
+  std::uint64_t pushed_followers_of(std::uint64_t author) const {
+    return graph_.followers_among(author, rule_.user_number_limit_for_push_delivery(author));
+  }
+  /// Of a post's pushed followers. It follows from the graph, since a run lacks the largest posts.
+  double variance_of_fan_out() const;
+
+  const PostClasses& post_classes_;
   const SocialGraph& graph_;
   std::optional<std::uint64_t> watched_;
   FanOutRule rule_;

@@ -23,6 +23,7 @@ class FeedStream final : public DerivedWorkload {
              std::shared_ptr<const SocialGraph> graph, std::optional<std::uint64_t> watched = {});
 
   const SocialGraph& graph() const { return *graph_; }
+  const PostClasses& post_classes() const { return post_classes_; }
   std::optional<std::uint64_t> watched_user() const { return watched_; }
   std::vector<FileRead> files_read() const override {
     std::vector<FileRead> files = DerivedWorkload::files_read();

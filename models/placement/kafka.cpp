@@ -1,12 +1,15 @@
 #include "models/placement/kafka.h"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
+#include <optional>
 #include <vector>
 
 #include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/hash_functions.h"
+#include "models/placement/partition_count.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
 #include "models/placement/rendezvous_hash.h"
@@ -51,7 +54,7 @@ std::uint64_t kafka_key_hash(std::string_view name) {
 enum class KafkaPartitioner : std::uint8_t { murmur2, crc32 };
 
 struct KafkaParameters {
-  std::uint32_t partitions{1024};
+  std::optional<std::uint32_t> partitions{};
   KafkaPartitioner partitioner{KafkaPartitioner::murmur2};
 
   void describe(Fields& settings) {
@@ -59,13 +62,18 @@ struct KafkaParameters {
         {{"murmur2", "the Java producer's default, and librdkafka's murmur2_random"},
          {"crc32", "librdkafka's default, consistent_random"}}};
     settings.field("partitions", partitions,
-                   "Number of partitions of the topic; nodes beyond this count lead none.",
-                   {1, 1u << 24});
+                   "Number of partitions of the topic; nodes beyond this count lead none. Unset: 4 "
+                   "per shard, and at least 1,024.",
+                   {1, PartitionCount::kMax});
     settings.choice("partitioner", partitioner, kPartitioners,
                     "The producer's hash function for keys.");
     describe_fixed_hash(
         settings,
         "the hash of \"kafka\" is part of its partitioner; set partitioner to murmur2 or crc32");
+  }
+  std::uint32_t partition_count(const InitialTable& table) const {
+    return partitions.value_or(static_cast<std::uint32_t>(
+        std::clamp<std::uint64_t>(std::uint64_t{4} * table.shards, 1024, PartitionCount::kMax)));
   }
   KeyHash key_hash() const {
     return {partitioner == KafkaPartitioner::murmur2 ? "murmur2" : "crc32", &kafka_key_hash};
@@ -81,16 +89,17 @@ struct KafkaParameters {
 class KafkaTopic final : public ReplicaTablePlacement {
  public:
   static PlacementSize size(const KafkaParameters& params, const PlacementInput& input) {
-    return estimate_size(params.partitions, input);
+    return estimate_size(params.partition_count(input.initial), input);
   }
   KafkaTopic(const KafkaParameters& params, const PlacementInput& input)
-      : ReplicaTablePlacement(params.partitions), params_(params) {
+      : ReplicaTablePlacement(params.partition_count(input.initial)),
+        partitioner_(params.partitioner),
+        count_(params.partition_count(input.initial)) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
     const auto* previous = dynamic_cast<const KafkaTopic*>(input.previous);
-    const auto leaders =
-        reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
+    const auto leaders = reassign_ranges(count_, previous, members, rendezvous_hash, input.seed);
     const PreviousReplicas before{previous, members};
     assign_partition_replicas(members, rule, [&](std::uint32_t p) {
       return before.keep(p,
@@ -101,13 +110,14 @@ class KafkaTopic final : public ReplicaTablePlacement {
   Located locate(const Key& key) const override {
     // Java clears the sign bit of murmur2; librdkafka's CRC-32 is unsigned.
     const auto hash = static_cast<std::uint32_t>(
-        params_.partitioner == KafkaPartitioner::murmur2 ? (key.hash >> 32) & INT32_MAX : key.hash);
-    const PartitionId partition{hash % params_.partitions};
+        partitioner_ == KafkaPartitioner::murmur2 ? (key.hash >> 32) & INT32_MAX : key.hash);
+    const PartitionId partition{hash % count_};
     return {partition, replicas_of(partition)};
   }
 
  private:
-  KafkaParameters params_;
+  KafkaPartitioner partitioner_;
+  std::uint32_t count_;  ///< of the partitions
 };
 
 }  // namespace

@@ -383,8 +383,7 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
                                text_of(this->*span), text_of(retention)),
                    "raise /time_series/retention"});
   }
-  const bool merges = late_share > 0 && has_sealed_blocks() && !refuse_late;
-  if (merges && merge_after >= duration) {
+  if (merges_late_points() && merge_after >= duration) {
     all.push_back({Problem::Kind::warning, "/time_series/merge_after",
                    fmt::format("late points are merged after {}, but the run ends after {}, so "
                                "merging costs nothing here",
@@ -399,7 +398,8 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   }
   // The stored volume matters only if data is rewritten or rebalanced.
   const double sent = workload.mean_rate().per_second * workload.operation_shares().front();
-  if (!(sent > 0) || !(merges || !has_sealed_blocks() || run_migrates_data)) return all;
+  if (!(sent > 0) || !(merges_late_points() || !has_sealed_blocks() || run_migrates_data))
+    return all;
   const double stored = workload.key_count() / devices_per_write() / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
     all.push_back(

@@ -98,6 +98,7 @@ struct TimeSeriesConfig {
   /// Whether points are stored in per-window blocks, which are sealed when the window ends and
   /// dropped whole when they expire.
   bool has_sealed_blocks() const { return is_partitioned_by_window() || blocks; }
+  bool merges_late_points() const { return late_share > 0 && has_sealed_blocks() && !refuse_late; }
   /// The disk size of a device's data for `time_span`, given the size of one write; at least one
   /// write.
   Bytes stored_size_per_device(Bytes write_size, Duration time_span) const;

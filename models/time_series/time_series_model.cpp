@@ -100,6 +100,8 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   void add_time_scales(TimeScales& scales) const override {
     if (config_.roll_over.on)
       scales.changes.push_back({"/time_series/roll_over/at", config_.roll_over.at, Duration{0}});
+    if (config_.merges_late_points())
+      scales.backlog_delay = std::max(scales.backlog_delay, config_.merge_after);
   }
   SettingTraits setting_traits() const override {
     return {.timed_sections = {{"/time_series/roll_over"}},

@@ -62,7 +62,10 @@ void describe_challenge_verdict(const ChallengeMetrics& run, const Judgment& ver
   sink.text("failures", fmt::format("{}", fmt::join(failures, " ")),
             "All that apply, separated by spaces.");
   sink.text("cell", worst.brief, "The first failure in brief, or else the peak utilization.");
-  sink.text("reason", verdict.reason(), "All failures in words; empty if the design holds.");
+  std::string reason = verdict.reason();
+  if (!reason.empty() && !run.rare_request.empty())
+    reason += fmt::format(", after a rare, expensive {} request", run.rare_request);
+  sink.text("reason", reason, "All failures in words; empty if the design holds.");
 }
 
 void describe_challenge_requests(const ChallengeMetrics& run, MetricSink& sink) {
@@ -119,6 +122,8 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   describe_planned_moves(run.seen, sink);
   sink.text("new_nodes_get", kJoinReliefNames[static_cast<std::size_t>(run.relief)],
             "What joining nodes get: existing_data, later_data or nothing; empty without a join.");
+  sink.text("rare_request", run.rare_request,
+            "The operation of a rare, expensive request that was placed at the window's start.");
   sink.number("fullest_node_bytes", run.fullest_node_bytes,
               "The most data on any node, now or after a running migration.");
   sink.called("the data on the fullest node", "fullest node");

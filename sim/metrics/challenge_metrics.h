@@ -55,6 +55,8 @@ struct ChallengeMetrics {
   double fullest_node_bytes{kUnknown};
   double scatter_utilization{};
   JoinRelief relief{};  ///< the least of any join
+  /// The operation of the rare, expensive request with which the window begins; usually empty.
+  std::string rare_request{};
   /// Of a short run: the demand that a full run may have, without that on space.
   std::optional<DemandInterval> short_run{};
 };

@@ -89,6 +89,10 @@ void describe_demand_by_origin(const Demand& demand, MetricSink& sink) {
         sink.called("the CPU time per <operation>", "<operation> CPU time");
         sink.number("partitions_touched", operation.partitions_touched, "The mean fan-out.");
         sink.called("the fan-out of <operation> without overload", "<operation> fan-out");
+        sink.number("half_width_over_mean", operation.relative_error,
+                    "Where a few heavy requests decide replica_writes and cpu_us, as with posts: "
+                    "the half-width of their 95% confidence interval, as a share of the value.");
+        sink.called("the sampling error of the work per <operation>", "<operation> work error");
       });
   std::vector<std::size_t> charged;
   for (std::size_t cost = 0; cost < demand.cost_shares.size(); ++cost) {

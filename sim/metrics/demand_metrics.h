@@ -39,6 +39,7 @@ struct OperationDemand {
   double replica_writes{kUnknown};
   double cpu_us{kUnknown};
   double partitions_touched{kUnknown};
+  double relative_error{kUnknown};  ///< of `replica_writes` and `cpu_us`; see HeavyDraws
 };
 
 /// The highest rate of a load that varies.

@@ -110,8 +110,8 @@ void describe_max_throughput(const MetricsInput& input, const NodeLoads& nodes, 
   sink.called("the utilization of the most loaded consumer");
   sink.in_percent();
   sink.number("core_max", input.contention.max_core_utilization.value_or(kUnknown),
-              "Utilization of the most loaded core. Null unless /cluster/node/contention is "
-              "shard_per_core.",
+              "Utilization of the most loaded core, without random pauses. Null unless "
+              "/cluster/node/contention is shard_per_core.",
               kFraction);
   sink.called("the utilization of the most loaded core", "", "max core");
   sink.number("lock_max", max_lock_utilization(input),

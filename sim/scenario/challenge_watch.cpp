@@ -21,6 +21,7 @@
 #include "sim/scenario/certain_overload.h"
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/followed_requests.h"
+#include "sim/scenario/rare_requests.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/time_scales.h"
 #include "sim/scenario/window_coverage.h"
@@ -42,7 +43,7 @@ Duration max_wait_for_batches(const Scenario& scenario) {
 
 }  // namespace
 
-ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log)
+ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log, const RareRequests* rare)
     : scenario_(scenario),
       window_(scenario.duration - scenario.warmup),
       end_of_growth_watch_(scenario.warmup + max_growth_watch_time(scenario)),
@@ -54,7 +55,11 @@ ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log)
       run_{.name = scenario.challenge.name,
            .start = scenario.challenge.at,
            .window_start = scenario.warmup} {
-  if (scenario.challenge.demand_threshold) short_run_.emplace(scenario);
+  if (scenario.challenge.demand_threshold) {
+    short_run_.emplace(scenario, rare != nullptr);
+  } else if (rare != nullptr && rare->burst != nullptr) {
+    run_.rare_request = rare->burst->operation;
+  }
   run_.seen.missed = what_window_misses(scenario);
   std::vector<Problem> errors;
   run_.goal.slo = read_challenge_bounds(scenario, errors);

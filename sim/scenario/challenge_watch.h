@@ -14,6 +14,7 @@
 
 namespace shardsim {
 
+struct RareRequests;
 struct SystemReport;
 
 /// Measures what judge() needs of a run, and decides how long the run goes on.
@@ -25,8 +26,9 @@ struct SystemReport;
 /// windows until they have ended.
 class ChallengeWatch {
  public:
-  /// `log` gets the requests that start before the window's end.
-  ChallengeWatch(const Scenario& scenario, RequestLog& log);
+  /// `log` gets the requests that start before the window's end. `rare` has the rare requests that
+  /// the window must test, which a short run omits; may be null.
+  ChallengeWatch(const Scenario& scenario, RequestLog& log, const RareRequests* rare);
 
   RequestLog& request_log() { return requests_; }
   /// When clients stop sending, unless the run has ended before.

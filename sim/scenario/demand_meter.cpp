@@ -142,6 +142,8 @@ void DemandMeter::add_cpu_split(const DemandWindow& window, Demand& demand) cons
          .replica_writes = ratio(work.replica_writes, counts.offered),
          .cpu_us = 1e6 * cpu_s * cluster_.cpu_time_factor() / counts.offered,
          .partitions_touched = counts.partitions_touched});
+    if (const auto& heavy = window.report.heavy_draws; heavy && heavy->operation.index() == i)
+      demand.by_operation.back().relative_error = heavy->relative_error;
   }
   // Slow nodes, pauses and wake-ups lengthen all work alike, so the parts are shares of the mean.
   const double all_s = operations_s + background_s + streaming_s;

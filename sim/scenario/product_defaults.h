@@ -11,7 +11,7 @@ namespace shardsim {
 bool is_product_origin(std::string_view origin);
 
 /// The config of one run, plus each fact of its `product` for which it has no value of its own. A
-/// config that names only a database gets the limits of that database's product, not enforced. An
+/// config that names only a database gets the limits of that database's product. An
 /// invalid config is left for the reader to report.
 JsonValue with_product_defaults(JsonValue config, bool with_optional_facts = true);
 

@@ -39,6 +39,7 @@
 #include "sim/scenario/sampler.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/study_tables.h"
+#include "sim/scenario/window_rare_requests.h"
 #include "sim/scenario/window_watch.h"
 
 namespace shardsim {
@@ -76,7 +77,7 @@ class ScenarioRun {
         end_(kStart + scenario.duration),
         cluster_(simulation_with_history(), scenario.cluster, scenario.seed),
         workload_(workload.get()),
-        requests_(options.rare_requests == nullptr
+        requests_(options.rare_requests == nullptr || scenario.challenge.demand_threshold
                       ? std::move(workload)
                       : with_rare_requests(std::move(workload), *options.rare_requests, scenario)),
         recorder_(make_recorder_setup()),
@@ -85,9 +86,9 @@ class ScenarioRun {
              scenario.has_static_cluster() && options.observer == nullptr,
              [&scenario] { return build_scenario_workload(scenario); }})),
         tee_(recorder_, options.observer),
-        challenge_(scenario.challenge.on
-                       ? std::make_unique<ChallengeWatch>(scenario, measured_log())
-                       : nullptr),
+        challenge_(scenario.challenge.on ? std::make_unique<ChallengeWatch>(
+                                               scenario, measured_log(), options.rare_requests)
+                                         : nullptr),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,
                     .faults = scenario.faults,
@@ -595,6 +596,9 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
     double events = 0;
     double wall_s = 0;
     RunOptions pass_options = options;
+    const WindowRareRequests of_window = rare_requests_of_window(scenario, *workload);
+    const RareRequests rare = of_window.placed();
+    if (!rare.classes.empty()) pass_options.rare_requests = &rare;
     double expected_events =
         (plan.interval > Duration{0} ? 1 : 2) * estimated_events_in_samples(*workload, whole, plan);
     double shown = 0;

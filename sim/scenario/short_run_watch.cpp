@@ -55,8 +55,10 @@ BlindSpots blind_spots_of(const Scenario& scenario) {
           .settles_in = settles_in};
 }
 
-ShortRunWatch::ShortRunWatch(const Scenario& scenario)
-    : scenario_(scenario), blind_(blind_spots_of(scenario)) {}
+ShortRunWatch::ShortRunWatch(const Scenario& scenario, bool omits_rare_requests)
+    : scenario_(scenario), blind_(blind_spots_of(scenario)) {
+  blind_.may_need_more = blind_.may_need_more || omits_rare_requests;
+}
 
 std::vector<ShortRunWatch::NodeWork> ShortRunWatch::work_by_node(const Cluster& cluster) {
   std::vector<NodeWork> all;

@@ -24,7 +24,7 @@ BlindSpots blind_spots_of(const Scenario& scenario);
 /// certain by then. docs/run_length.md has the rules.
 class ShortRunWatch {
  public:
-  explicit ShortRunWatch(const Scenario& scenario);
+  ShortRunWatch(const Scenario& scenario, bool omits_rare_requests);
 
   Duration time_to_next_look() const { return estimator_.time_to_next_look(); }
   /// Call it only in the window.

@@ -4,6 +4,7 @@
 Method: small problems against arithmetic, under fixed seeds, so there are no false positives."""
 import json
 import random
+import statistics
 
 from commands import SHORT, TINY, CommandTest, main
 
@@ -46,6 +47,16 @@ class OneModel(DefaultsTest):
             post = self.result("feed", "on write", nodes=12, users="20k", rates={"post": 300}, vnodes=vnodes,
                                **SHORT | {"challenge.window": "500ms"})["demand"]["ops"]["post"]
             self.assert_within(post["cpu_us"], 12 * 12.8 + (post["replica_writes"] - 12) * 1.7, 0.05)
+
+    def test_interval_of_the_writes_per_post_covers_their_mean(self):
+        """Of 20 intervals at 95%, more than four miss with a probability of 0.3%."""
+        posts = [self.result("feed", "on write", nodes=6, users="100k", rates={"post": 300}, seed=seed,
+                             **SHORT | {"challenge.window": "1s"})["demand"]["ops"]["post"] for seed in range(20)]
+        writes = [post["replica_writes"] for post in posts]
+        half_widths = [post["replica_writes"] * post["half_width_over_mean"] for post in posts]
+        mean = statistics.mean(writes)
+        self.assertGreaterEqual(sum(abs(own - mean) <= half for own, half in zip(writes, half_widths)), 16)
+        self.assertLess(statistics.median(half_widths), 5 * statistics.stdev(writes))
 
     def test_stored_sweep_over_a_dropped_setting_keeps_its_points_and_config(self):
         self.say("run", TINY | {"sweep": {"grid": {"/seed": [1, 2]}}}, "--out=r", **SHORT)
@@ -110,6 +121,13 @@ class Windows(DefaultsTest):
         cell = self.cell("analytics", "by client", **small, **{"analytics.pane": "1h"})
         self.assertEqual(cell["challenge"]["failure"], "undecided")
 
+    def test_window_follows_the_first_merges_of_late_points_or_is_undecided(self):
+        late = {"rate": 300, "devices": 1000, "time_series.late_share": 0.01, "time_series.late_by": "3h"}
+        cell = self.cell("time_series", "device", **late, **{"time_series.merge_after": "40s"})
+        self.assertGreaterEqual(cell["challenge"]["window_start_s"], 40)
+        cell = self.cell("time_series", "device", **late, **{"time_series.merge_after": "1h"})
+        self.assertEqual(cell["challenge"]["failure"], "undecided")
+
     def test_random_crashes_have_their_mean_share_of_nodes_down(self):
         quick = {"cluster.failure_detection": "100ms"}
         cell = self.tiny(faults=[{"of": "node", "mtbf": "2h", "mttr": "1h"}], **quick)["metrics"]["challenge"]
@@ -117,6 +135,13 @@ class Windows(DefaultsTest):
         for mtbf, failure in (("2h", "undecided"), ("3650d", "none")):
             cell = self.tiny(faults=[{"of": "zone", "mtbf": mtbf, "mttr": "1h"}], **quick)["metrics"]["challenge"]
             self.assertEqual(cell["failure"], failure)
+
+    def test_rare_posts_fail_normal_load_only_if_they_block_the_nodes(self):
+        """At 10 us per entry, 600,000 followers keep six cores busy for 3 s. A window of 600 s has 5% errors."""
+        load = {"nodes": 6, "rates": {"post": 40, "home": 400}, "database": "cassandra", "service.put": "10us"}
+        for entry, holds in (("10us", 0), ("100ns", 1)):
+            cell = self.cell("feed", "on write", **load, **{"service.multi_put": entry})["challenge"]
+            self.assertEqual((cell["holds"], cell["rare_request"]), (holds, "" if holds else "post"))
 
     def test_runs_and_sizes_find_the_late_peak_of_a_trace(self):
         """3,000 requests/s of 1 ms for 10 s need four cores with headroom."""
@@ -170,6 +195,25 @@ class Assumptions(DefaultsTest):
                                   strategy=strategy)["metrics"]
             per_partition = metrics["hotspot"]["partition"]["mean"]
             self.assert_within(metrics["requests"]["offered"] / per_partition, 32 * 600, 0.02)
+
+    def test_default_partitions_of_a_log_follow_a_large_cluster(self):
+        metrics = self.run_of(PLAIN | {"duration": "1s", "warmup": "0s"}, nodes=600, keys="60M", replicas=1,
+                              strategy="kafka")["metrics"]
+        self.assert_within(metrics["requests"]["offered"] / metrics["hotspot"]["partition"]["mean"], 4 * 600, 0.02)
+        config = self.run_of({"system": "analytics", "duration": "10ms"}, nodes=600)["config"]
+        self.assertEqual(config["analytics"]["partitions"], 4 * 600)
+
+
+class Searches(DefaultsTest):
+    def test_rate_with_headroom_counts_a_crash_as_an_event_and_as_a_challenge(self):
+        """Two of three cores remain, and each serves 1,000 reads/s."""
+        crash = {"at": "0s", "crash": [0]}
+        config = PLAIN | {"workload": {"mix": {"get": 1}, "keys": TINY["workload"]["keys"]}}
+        for form in ({"events": [crash], "warmup": "1s", "duration": "6s"},
+                     {"challenges": {"crash": {"events": [crash]}}, "challenge": {"window": "5s"}}):
+            found = json.loads(self.say("capacity", config | form, "--json", "--seeds=1", nodes=3, replicas=3, rate=500,
+                                        **{"consistency": "ONE", "cluster.failure_detection": "100ms"}))
+            self.assert_within(found["strategies"][0]["rate_with_headroom_per_s"], 0.8 * 2000, 0.08)
 
 
 if __name__ == "__main__":

@@ -30,7 +30,8 @@ class RealCosts(CommandTest):
             service = self.calibrate([(*cost, own) for cost, own in zip(costs, loads)])
             for name, us in {"get": 16, "multi_get": 0.4, "multi_put": 4, "scan": 14, "scan_row": 0.3}.items():
                 self.assert_within(service[name], us, 0.01)
-        printed = self.words("run", "m.problem.json", "--design=hybrid", "--challenge=normal", users="10k", **SHORT)
+        printed = self.words("run", "m.problem.json", "--design=hybrid", "--challenge=normal", "--verbose",
+                             users="10k", **SHORT)
         self.assertIn("reading a page costs 1.6 timeline writes", printed)  # (0.4 + 20 x 0.3) / 4
 
     def test_unmeasured_scans_follow_the_reads(self):

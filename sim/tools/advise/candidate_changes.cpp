@@ -78,9 +78,9 @@ std::vector<CandidateChange> partitioning_changes(const Scenario& scenario,
     const double now = partition_count_at(resolved, setting, scenario);
     if (now == 0) continue;
     double higher = now * kFactor;
-    while (higher > 2 * now && !is_valid(change_of_partition_count(setting, higher))) higher /= 2;
+    while (higher > now && !is_valid(change_of_partition_count(setting, higher))) higher /= 2;
     for (const double number : {higher, std::floor(now / kFactor)}) {
-      if (number >= scenario.cluster.nodes)
+      if (number != now && number >= scenario.cluster.nodes)
         all.push_back(change_of_partition_count(setting, number));
     }
   }

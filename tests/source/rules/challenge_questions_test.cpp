@@ -18,21 +18,20 @@ using Counts = std::map<std::string, std::size_t>;
 
 /// The lines that ask, by file.
 const Counts kExceptions{
-    // A challenge states its window and may extend it. Any other run keeps its length, or gets a
-    // window that is planned from its demand.
+    // A challenge states its window and may extend it; any other run keeps its length. The two
+    // store
+    // their measurements in different groups of metrics.
     {"sim/scenario/run.cpp", 2},
-    {"sim/tools/capacity/capacity.cpp", 1},
-    {"sim/tools/capacity/design_capacity.cpp", 4},
-    {"sim/tools/search/design_throughput.cpp", 1},
-    {"sim/tools/search/design_trials.cpp", 1},
+    {"sim/scenario/window_rare_requests.cpp", 1},
     {"sim/tools/search/load_outcome.cpp", 1},
-    {"sim/tools/search/max_rate.cpp", 1},
-    {"sim/tools/search/searched_design.cpp", 2},
-    {"sim/tools/search/searched_design.h", 1},
+    // These resolve the configs of a search, and its first size.
+    {"sim/tools/capacity/design_capacity.cpp", 2},
+    {"sim/tools/search/searched_design.cpp", 1},
     // A command's predicted time depends on how long its runs are.
     {"sim/tools/sweep/command_cost.cpp", 4},
     {"sim/tools/sweep/search_cost.cpp", 1},
-    // The defaults of products and of `advise`, and those that a command names.
+    // The defaults of rankings and of `advise`, and those that a command names.
+    {"sim/tools/search/design_throughput.cpp", 1},
     {"sim/tools/advise/advise.cpp", 1},
     {"sim/tools/advise/change_trials.cpp", 1},
     {"sim/tools/runs/assumed_defaults.cpp", 4},
@@ -47,7 +46,7 @@ const Counts kExceptions{
     {"sim/tools/capacity/capacity_json.cpp", 1},
     {"sim/tools/capacity/size_caveats.cpp", 1},
     {"sim/tools/cli/run_config.cpp", 4},
-    {"sim/tools/cli/search_commands.cpp", 2},
+    {"sim/tools/cli/search_commands.cpp", 3},
     {"sim/tools/compare/comparison.cpp", 1},
     {"sim/tools/ranking/harms.cpp", 1},
     {"sim/tools/ranking/ranking.cpp", 2},
@@ -67,14 +66,13 @@ bool resolves_configs(const std::string& path) {
 
 Counts questions_in(const std::vector<SourceFile>& files) {
   const std::regex question{
-      R"(challenge\.on\b(?! = )|has_cells\(\)|(config_?|config\(\))\.challenges\.(empty\(\)|size\(\) *[=!>]=? *0)|)"
+      R"(challenge\.on\b(?! = )|(config_?|config\(\))\.challenges\.(empty\(\)|size\(\) *[=!>]=? *0)|)"
       R"((point|trial|run|cell)\.challenge\.empty\(\)|challenge\(\) *[=!]= *nullptr|scorecards\.empty\(\))"};
   Counts counts;
   for (const SourceFile& file : files) {
     if (resolves_configs(file.path)) continue;
     for (const std::string& line : lines_of(file.text)) {
-      const bool may_ask = line.find("chall") != line.npos || line.find("cards.") != line.npos ||
-                           line.find("has_cells") != line.npos;
+      const bool may_ask = line.find("chall") != line.npos || line.find("cards.") != line.npos;
       if (may_ask && std::regex_search(line, question)) ++counts[file.path];
     }
   }

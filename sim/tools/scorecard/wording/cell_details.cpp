@@ -115,11 +115,14 @@ class CellComparison {
       for (const DetailedCell& cell : cells_) {
         if (std::isnan(cell.runs->mean(work + "/cpu_us"))) continue;
         grid.push_back({{name_of(operation) + (cells_.size() > 1 ? ": " + cell.name.text : "")}});
-        for (const std::string& metric :
-             {work + "/partitions_touched", work + "/replica_reads", work + "/replica_writes",
-              work + "/cpu_us", operation + "/latency_us/p99",
-              operation + "/latency_us/never_fraction"})
-          grid.back().push_back({value_text_of(metric, *cell.runs)});
+        const PointRuns& runs = *cell.runs;
+        for (std::string text :
+             {value_text_of(work + "/partitions_touched", runs),
+              value_text_of(work + "/replica_reads", runs),
+              work_text_of(work, "/replica_writes", runs), work_text_of(work, "/cpu_us", runs),
+              value_text_of(operation + "/latency_us/p99", runs),
+              value_text_of(operation + "/latency_us/never_fraction", runs)})
+          grid.back().push_back({std::move(text)});
       }
     }
     return grid.size() > 1 ? grid : TextGrid{};
@@ -140,7 +143,7 @@ class CellComparison {
         if (std::isnan(runs.mean(work + "/cpu_us"))) return std::string{"-"};
         return fmt::format(
             "{}, {}", brief_count(std::round(10 * runs.mean(work + "/partitions_touched")) / 10),
-            value_text_of(work + "/cpu_us", runs));
+            work_text_of(work, "/cpu_us", runs));
       });
     }
     return grid;
@@ -177,6 +180,16 @@ class CellComparison {
     const bool is_estimate = runs.mean(estimate_marker_of(metric)) > 0 && !std::isinf(value);
     return (is_capped ? ">" : "") + format_table_value(metric, value) +
            (is_estimate ? " (estimate)" : "");
+  }
+
+  /// With its confidence interval, if heavy draws make that wide.
+  std::string work_text_of(const std::string& work, const char* metric,
+                           const PointRuns& runs) const {
+    constexpr double kMinShownError = 0.1;
+    const double error = runs.mean(work + "/half_width_over_mean") /
+                         std::sqrt(static_cast<double>(runs.runs.size()));
+    const std::string text = value_text_of(work + metric, runs);
+    return error >= kMinShownError ? fmt::format("{} ± {:.0f}%", text, 100 * error) : text;
   }
 
   /// "9.09% in 2.9h", or "rebuild in 3.5h".
@@ -228,7 +241,8 @@ std::vector<std::string> demand_detail_metrics(const Scenario& scenario) {
   std::vector<std::string> all{kMeanCpuDemand, kAddedPerDay, kHistoryDays, kStoredImbalance};
   for (const std::string_view cost : kServiceCostNames) all.push_back(cost_share_metric(cost));
   for (const Operation& operation : scenario.operations()) {
-    for (const char* work : {"/partitions_touched", "/replica_reads", "/replica_writes", "/cpu_us"})
+    for (const char* work : {"/partitions_touched", "/replica_reads", "/replica_writes", "/cpu_us",
+                             "/half_width_over_mean"})
       all.push_back(demand_path_of(escape_pointer_segment(operation.name)) + work);
   }
   return all;
