@@ -1,6 +1,7 @@
 // Goal: `breakeven` finds crossovers that are known in closed form.
 #include <gtest/gtest.h>
 
+#include <cmath>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -25,10 +26,11 @@ TEST(Breakeven, LocalVersusGlobalIndexCrossoverMatchesAnalyticValue) {
   ASSERT_EQ(turns.size(), 1u) << said.out;
   EXPECT_EQ(turns[0]["before"], "local");
   EXPECT_EQ(turns[0]["after"], "global");
-  // With q tag queries per upload, a local index costs 25 q + 1 node requests (scatter-gather), and
-  // a global one q + 1 + 10 (10 tags). They are equal at q = 10 / 24. With 36,000 requests the
-  // share of queries has a standard deviation of 0.003, which moves q by 0.007.
-  const double q = 10.0 / 24;
+  // With q tag queries per upload, a local index costs 25 q + 1 node requests (scatter-gather). A
+  // global one costs q + 1 + n, where the 10 tags are on n different nodes. They are equal at
+  // q = n / 24. With 36,000 requests the share of queries has a standard deviation of 0.003, which
+  // moves q by 0.007.
+  const double q = 25 * (1 - std::pow(24.0 / 25, 10)) / 24;
   EXPECT_NEAR(turns[0]["at"].get<double>(), q, 5 * 0.007);
   EXPECT_LT(turns[0]["low"], turns[0]["at"]);
   EXPECT_GT(turns[0]["high"], turns[0]["at"]);

@@ -507,10 +507,12 @@ TEST(SingleRun, UnfinishedRebalancingIsExtrapolatedAndEmptyNodesAreLeftOut) {
 struct SweptSystem {
   const char* system;
   const char* grid;
+  const char* service = "{}";  ///< costs at which the drawn rates fit the cluster
 };
 constexpr SweptSystem kSweptSystems[] = {
     {"kv_store", R"("/store/replication/read_from": ["all", "quorum"])"},
-    {"orders", R"("/orders/partition_by": ["customer", "order", "time"])"},
+    {"orders", R"("/orders/partition_by": ["customer", "order", "time"])",
+     R"({ "put": { "exponential": "142us" } })"},
     {"time_series", R"("/time_series/partition_by": ["device", "window"])"},
     {"feed", R"("/feed/fan_out": ["write", "read"])"},
     {"video", R"("/video/partition_by": ["creator", "video"])"},
@@ -589,10 +591,11 @@ TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTab
     const std::uint64_t draw = mix64(seed, std::strlen(GetParam().grid));
     std::ofstream{"c.json"} << fmt::format(
         R"({{ "system": "{}", "seed": {}, "duration": "1s", "warmup": "300ms", {}
-        "cluster": {{ "nodes": {} }}, "workload": {{ "arrivals": {{ "rate": {} }}, "keys": {{ "count": 10000 }} }},
+        "cluster": {{ "nodes": {}, "node": {{ "service": {} }} }},
+        "workload": {{ "arrivals": {{ "rate": {} }}, "keys": {{ "count": 10000 }} }},
         "replications": {}, "sweep": {{ "grid": {{ {} }} }} }})",
-        GetParam().system, seed, kExtras[seed], 5 + draw % 5, 1000 + draw % 7000,
-        seed == 0 ? 4 : 1 + draw % 3, GetParam().grid);
+        GetParam().system, seed, kExtras[seed], 5 + draw % 5, GetParam().service,
+        1000 + draw % 7000, seed == 0 ? 4 : 1 + draw % 3, GetParam().grid);
     const Spoken quiet = say({"run", "c.json", "-o", "out", "-q"});
     const std::string table = say({"run", "c.json", "-o", "out", "--format", "markdown"}).out;
     SCOPED_TRACE(fmt::format("seed {}\n{}{}{}", seed, table, quiet.out, quiet.err));

@@ -144,7 +144,8 @@ INSTANTIATE_TEST_SUITE_P(
                           "off_ratio": 0 } } })"},
         Wrong{"OneLargeClient", "/analytics/", R"({ "system": "analytics", "duration": "3s",
           "store": { "replication": { "read_quorum": 1, "read_from": "quorum" } },
-          "cluster": { "nodes": 12 }, "workload": { "arrivals": { "rate": "20k/s" },
+          "cluster": { "nodes": 12, "node": { "service": { "append": "3us" } } },
+          "workload": { "arrivals": { "rate": "20k/s" },
             "keys": { "count": "5k", "distribution": {
               "hotspot": { "hot_keys": 0.0002, "hot_requests": 0.9 } } } } })"},
         Wrong{"AFullInterface", "/cluster/network/bandwidth", R"({ "duration": "3s",
@@ -197,7 +198,7 @@ TEST(Why, DiagnosesAHotPartitionThatHasNoHotKey) {
   std::ofstream{"c.json"} << R"({ "system": "orders", "duration": "2s",
     "cluster": { "nodes": 12, "node": { "database": "cassandra" } },
     "clients": { "retries": 0 }, "orders": { "by_time": "global" },
-    "workload": { "arrivals": { "rate": "18k/s" }, "mix": { "place": 0.5, "get": 0.5 },
+    "workload": { "arrivals": { "rate": "7k/s" }, "mix": { "place": 0.5, "get": 0.5 },
                   "keys": { "count": "1M", "distribution": "uniform" } } })";
   const Spoken said = say({"why", "c.json", "--json"});
   ASSERT_EQ(said.status, 0) << said.err;

@@ -60,7 +60,8 @@ class Case:
             "seed": seed + 1, "nodes": self.rng.choice([4, 6]), "cores": 1, "replicas": self.rng.choice([1, 3]),
             "strategy": "modulo", "workload.keys": {"count": 20_000, "distribution": "uniform"}, "rate": 100,
             "clients": {"timeout": "500ms", "retries": 0}, "slo": ["p99 < 450ms"],
-            **({"feed.followers": {"mean": 10}} if self.system == "feed" else {})}
+            # At its default costs, a feed saturates at rates whose long runs take many minutes.
+            **({"feed.followers": {"mean": 10}, "database": "cassandra"} if self.system == "feed" else {})}
         (folder / "config.json").write_text(json.dumps({"system": self.system}))
         # The rate that saturates the cluster without its feature.
         self.full_rate = 100 / self.run(duration="20s")["metrics"]["hotspot"]["node"]["max"]

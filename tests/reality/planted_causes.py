@@ -45,7 +45,8 @@ def balanced_systems() -> dict[str, Json]:
         "kv_store": {"workload": {"keys": uniform, "mix": {"get": 0.7, "put": 0.3}}},
         "orders": {"orders": {"by_order": "global"},
                    "workload": {"keys": uniform, "mix": {"place": 0.3, "get": 0.3, "list": 0.3, "update": 0.1}}},
-        "feed": {"feed": {"followers": {"most": 0.0002}},
+        # At the default costs, the network interfaces saturate before the CPU.
+        "feed": {"feed": {"followers": {"most": 0.0002}}, "cluster": {"node": {"database": "cassandra"}},
                  "workload": {"keys": uniform, "mix": {"home": 0.7, "tweet": 0.2, "post": 0.05, "follow": 0.05}}},
         "video": {"workload": {"keys": uniform, "mix": {"get": 0.7, "view": 0.2, "edit": 0.1}}},
         "time_series": {"workload": {"keys": uniform, "mix": {"write": 0.8, "last": 0.1, "recent": 0.1}}},
@@ -107,7 +108,7 @@ class Program:
         return answer
 
     def load_of(self, config: Json, rate: int) -> Json:
-        pilot = merged(config, {"duration": f"{1_000_000 // rate}ms", "workload": {"arrivals": {"rate": rate}}})
+        pilot = merged(config, {"duration": f"{1_000_000_000 // rate}us", "workload": {"arrivals": {"rate": rate}}})
         load: Json = self.json_of("run", pilot, "--out", "pilot.json")["metrics"]["hotspot"]
         return load
 

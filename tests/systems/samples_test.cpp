@@ -65,8 +65,14 @@ const Case kCases[] = {
     {"Inserts", R"("workload": {DAY, "mix": {"get": 0.8, "insert": 0.2},
         "keys": {"count": "100k"}}, CLUSTER, "events": [{"at": "8min", "add_nodes": 1}],
         "store": {"rebalance": {"throttle": "1MiB"}})"},
-    {"Videos", R"("system": "video", CLUSTER, "workload": {DAY})"},
-    {"Points", R"("system": "time_series", CLUSTER, "workload": {DAY})"},
+    {"Videos", R"("system": "video", "workload": {DAY},
+        "cluster": {"nodes": 8, "node": {"servers": 1, "service": {
+            "get": {"exponential": "500us"}, "put": {"exponential": "500us"},
+            "scan": {"exponential": "150us"}}}})"},
+    {"Points", R"("system": "time_series", "workload": {DAY},
+        "cluster": {"nodes": 8, "node": {"servers": 1, "database": "cassandra", "service": {
+            "get": {"exponential": "500us"}, "put": {"exponential": "500us"},
+            "multi_scan": {"exponential": "1.1us"}, "scan_row": "12ns", "read_kib": "0s"}}})"},
     {"Autoscaler", R"("workload": {DAY, "keys": {"distribution": "uniform", "count": "100k"}},
         "store": {"rebalance": {"throttle": "1MiB"}},
         "cluster": {"nodes": 10, "node": {"servers": 1,

@@ -505,10 +505,19 @@ void Audit::check_rebalancing(RunParts& run, const SystemReport& report) {
       moved_replicas += std::ranges::find(first.nodes, c.node) == first.nodes.end() ? 1 : 0;
     }
   }
-  const double max_deviation =
+  double max_deviation =
       guarantees_.replicas * std::sqrt(static_cast<double>(keys) * std::log(2e9) / 2);
   const Bytes overhead = run.cluster.config().node.storage.record_overhead;
-  const auto size = static_cast<double>((run.workload.mean_value_size() + overhead).count);
+  auto size = static_cast<double>((run.workload.mean_value_size() + overhead).count);
+  // A stated history is divided among the keys by their shares, which weight Hoeffding's bound.
+  if (const WorkloadHistory history = run.workload.history(); history.size > Bytes{0}) {
+    const double count = run.workload.key_count();
+    double squared_shares = 0;
+    for (const PopularityGroup& group : history.popularity.groups)
+      squared_shares += group.keys * group.share_each * group.share_each;
+    size = static_cast<double>(history.size.count) / count;
+    max_deviation *= std::sqrt(std::max(squared_shares * count, 1.0));
+  }
   const double bytes = static_cast<double>(moved_replicas) * size;
   if (std::abs(bytes - planned) <= max_deviation * size + rounding) return;
   report_violation("moved",

@@ -1,6 +1,7 @@
 #include "tests/random/swarm/history.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/cluster/node.h"
 
@@ -39,7 +40,10 @@ void PlainHistory::machine_changed(const Node& machine, MachineState state) {
 void PlainHistory::job_started(const Node& machine, std::uint16_t core, Duration service,
                                Time deadline) {
   Machine& own = machines.at(machine.id());
-  own.jobs.push_back({now(), service.count(), core, own.phases.size() - 1, nanos_of(deadline)});
+  const Nanos total = machine.counters().unpaused_ns;
+  const Nanos unpaused = total > 0 ? total - std::exchange(own.unpaused, total) : service.count();
+  own.jobs.push_back(
+      {now(), service.count(), core, own.phases.size() - 1, nanos_of(deadline), unpaused});
 }
 
 void PlainHistory::machine_used(const Node& machine, MachineUse use, std::int64_t amount) {

@@ -54,6 +54,7 @@ class PlainHistory : public RunObserver, public RunHistory {
     std::uint16_t core{};
     std::size_t phase{};  ///< the machine's phase at the start
     Nanos deadline{};
+    Nanos unpaused{};  ///< `service` without random pauses
   };
   struct Use {
     Nanos time{};
@@ -69,6 +70,7 @@ class PlainHistory : public RunObserver, public RunHistory {
     std::vector<Phase> phases{};
     std::vector<Job> jobs{};
     std::vector<Use> uses{};
+    Nanos unpaused{};  ///< of all jobs, if the machine has random pauses
   };
   struct Episode {
     Period time{};

@@ -244,13 +244,13 @@ void check_peak(MetricComparison& c, const ReplayedMachines& nodes) {
   c.expect(peak, highest);
 }
 
-/// A core's job counts in full when it starts.
+/// A core's job counts in full when it starts, without its random pauses.
 void check_busiest_core(MetricComparison& c, const ReplayedMachines& nodes) {
   double busiest = c.run.cluster.has_shard_per_core() ? 0 : NAN;
   for (std::size_t i = 0; c.run.cluster.has_shard_per_core() && i < nodes.size(); ++i) {
     std::map<std::uint16_t, Nanos> busy;
     for (const PlainHistory::Job& job : nodes[i]->history->jobs)
-      busy[job.core] += c.is_measured(job.start) ? job.service : 0;
+      busy[job.core] += c.is_measured(job.start) ? job.unpaused : 0;
     for (const auto& [core, ns] : busy)
       busiest = std::fmax(busiest,
                           quotient(in_s(ns), in_s(nodes[i]->membership.within(c.window).length())));
