@@ -162,7 +162,8 @@ class Feed final : public ServiceByRows<Feed> {
   std::uint64_t pushed_followers_of(std::uint64_t author) const {
     return graph_.followers_among(author, rule_.user_number_limit_for_push_delivery(author));
   }
-  /// Of a post's pushed followers. It follows from the graph, since a run lacks the largest posts.
+  /// The variance of the timeline writes per post. It is computed from the graph, since a run
+  /// rarely draws the largest posts.
   double variance_of_fan_out() const;
 
   const PostClasses& post_classes_;

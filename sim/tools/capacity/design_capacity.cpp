@@ -188,8 +188,8 @@ SearchAxis DesignCapacity::size_axis() const {
                  design_.nodes_per_shard(), options_.tolerance);
   axis.last_resort = design_.nodes();
   if (!config_.first->challenge.on) {
-    // Only cells have short runs to climb from the smallest size. With an even load, this many
-    // nodes would be fully utilized.
+    // Without short runs, a search from the smallest size is slow. It starts instead at the size
+    // that an even load would saturate.
     axis.first =
         std::max(axis.first, design_.request_rate({.rate = sized_rate()}) * design_.nodes() *
                                  design_.rough_demand().resources[ResourceKind::cpu].mean_s);

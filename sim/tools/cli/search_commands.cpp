@@ -200,8 +200,7 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   if (options.is_configured_rate) options.rate = configured_rate_for_sizing(config);
   options.run_command = run_command_of(arguments, config);
   options.seeds = arguments.seeds > 0 ? arguments.seeds : config.replications;
-  // A challenge is searched as its scorecard runs it: under one seed, and with no further
-  // questions.
+  // With challenges, the default is one seed, and the further searches are skipped.
   const bool is_of_scorecard = config.first->challenge.on;
   if (arguments.seeds > 0 || config.replications > 1 || is_of_scorecard)
     options.ranking_seeds = options.seeds;

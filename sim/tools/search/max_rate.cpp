@@ -117,7 +117,8 @@ class RateFinder {
   void add_rate_with(const SearchGoal& headroom) {
     const LoadOutcome& passed = result_.bracket.passed.value();
     const double wanted = 1 - headroom.headroom.value_or(0);
-    // The bound knows neither events nor what a challenge adds.
+    // The saturation rate is measured without events, so with stated times it cannot give the rate
+    // with headroom.
     if (found_.rate <= below_bound_ && !design_.course().has_stated_times &&
         passed.space_usage <= passed.needs.allowed_demand(ResourceKind::disk_space, 1 - wanted)) {
       result_.with_headroom = std::min(found_.rate, wanted * design_.bound(found_.demand));

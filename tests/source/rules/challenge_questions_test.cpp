@@ -24,13 +24,14 @@ const Counts kExceptions{
     {"sim/scenario/run.cpp", 2},
     {"sim/scenario/window_rare_requests.cpp", 1},
     {"sim/tools/search/load_outcome.cpp", 1},
-    // These resolve the configs of a search, and its first size.
+    // These build the configs of a search's trials, and choose the cluster size that it tries
+    // first.
     {"sim/tools/capacity/design_capacity.cpp", 2},
     {"sim/tools/search/searched_design.cpp", 1},
     // A command's predicted time depends on how long its runs are.
     {"sim/tools/sweep/command_cost.cpp", 4},
     {"sim/tools/sweep/search_cost.cpp", 1},
-    // The defaults of rankings and of `advise`, and those that a command names.
+    // These choose the defaults of rankings and of `advise`, or print the assumed settings.
     {"sim/tools/search/design_throughput.cpp", 1},
     {"sim/tools/advise/advise.cpp", 1},
     {"sim/tools/advise/change_trials.cpp", 1},
