@@ -81,9 +81,8 @@ TraceReplay::TraceReplay(const ReplayConfig& config, const std::string& path,
       run_(input.duration),
       hash_of_name_(input.hash_of_name),
       key_names_(input.key_names),
-      reader_(rethrow_as_usage_error([&] {
-        return TraceReader{config.trace, path, input.operations, input.columns};
-      })),
+      reader_(rethrow_as_usage_error(
+          [&] { return TraceReader{config.trace, path, input.operations, input.columns}; })),
       summary_(rethrow_as_usage_error([&] { return summarize_and_sort_trace(input); })),
       scan_op_(find_scan_operation(input.operations)),
       keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),

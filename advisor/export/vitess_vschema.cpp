@@ -24,8 +24,7 @@ bool is_plain_mysql_character(char c) { return is_alphanumeric(c) || c == '_'; }
 
 std::string plain_mysql_name(std::string name) {
   constexpr std::size_t kMaxLength = 56;  // MySQL allows 64, and a number may follow
-  std::ranges::replace_if(
-      name, [](char c) { return !is_plain_mysql_character(c); }, '_');
+  std::ranges::replace_if(name, [](char c) { return !is_plain_mysql_character(c); }, '_');
   return name.substr(0, kMaxLength);
 }
 

@@ -43,7 +43,7 @@ bool is_list(const Statement::Values& values) { return std::round(values.length.
 }  // namespace
 
 void Statement::Times::add(const Times& other) {
-  for (Mean Times::*mean : {&Times::execution_ms, &Times::io_ms, &Times::planning_ms}) {
+  for (Mean Times::* mean : {&Times::execution_ms, &Times::io_ms, &Times::planning_ms}) {
     (this->*mean).sum += (other.*mean).sum;
     (this->*mean).weight += (other.*mean).weight;
   }

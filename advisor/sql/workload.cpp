@@ -323,7 +323,7 @@ void Workload::record_transaction(std::string_view database, const OpenTransacti
   transaction.matches.add(values);
 }
 
-std::string Workload::main_database(CallsByDatabase Statement::*source) const {
+std::string Workload::main_database(CallsByDatabase Statement::* source) const {
   // Calls that are not understood decide only if none is.
   std::map<std::string, std::pair<double, double>> totals;
   for (const Statement& statement : statements_) {

@@ -108,7 +108,7 @@ class Workload {
   void log_statement(const LoggedQuery& query, std::string_view text);
   void control_transaction(const LoggedQuery& query, std::string_view text);
   void record_transaction(std::string_view database, const OpenTransaction& open);
-  std::string main_database(CallsByDatabase Statement::*source) const;
+  std::string main_database(CallsByDatabase Statement::* source) const;
   void compute_transaction_calls(const std::string& log_database);
 
   Catalog& catalog_;

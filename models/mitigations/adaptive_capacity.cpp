@@ -31,7 +31,7 @@ class AdaptiveCapacity final : public Mitigation, public CapacityRule {
 
  private:
   static bool lend_unused_capacity(std::vector<Budget>& budgets,
-                                   double CapacityUnits::*read_or_write_units,
+                                   double CapacityUnits::* read_or_write_units,
                                    Rate partition_limit) {
     const auto deficit = [&](const Budget& b) {
       return std::max(0.0, std::min(b.wanted.*read_or_write_units, partition_limit.per_second) -

@@ -34,9 +34,8 @@ class CopysetPermutation {
   std::vector<std::uint32_t> initial_permutation() const {
     std::vector<std::uint32_t> shuffled(members_.size());
     std::iota(shuffled.begin(), shuffled.end(), 0u);
-    std::ranges::sort(shuffled, {}, [&](std::uint32_t m) {
-      return std::pair{member_shuffle_random_bits(m), m};
-    });
+    std::ranges::sort(shuffled, {},
+                      [&](std::uint32_t m) { return std::pair{member_shuffle_random_bits(m), m}; });
     std::vector<std::vector<std::uint32_t>> left(rule_.failure_domain_count());
     for (const std::uint32_t m : shuffled) left[rule_.domain_of(m)].push_back(m);
 

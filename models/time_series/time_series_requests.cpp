@@ -242,9 +242,8 @@ Task<Reply> TimeSeries::aggregate_all_devices(CoordinatedRequest coordinated) {
 }
 
 Task<Reply> TimeSeries::read_scan_keys(CoordinatedRequest coordinated, ReadQuery query) {
-  std::ranges::sort(scan_keys_, {}, [](const Key& key) {
-    return std::pair{key.position, key.hash};
-  });
+  std::ranges::sort(scan_keys_, {},
+                    [](const Key& key) { return std::pair{key.position, key.hash}; });
   std::uint32_t distinct_keys = 1;
   for (std::size_t i = 1; i < scan_keys_.size(); ++i)
     distinct_keys +=

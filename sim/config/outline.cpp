@@ -319,8 +319,7 @@ class SettingsTreeBuilder final : public Fields {
     n.least = value_in_base_units(range.least);
     n.above = range.above;
     if (range.most < largest) n.most = value_in_base_units(range.most);
-    n.range = range_description(
-        range, [](T x) { return text_of(x); }, !(range.most < largest));
+    n.range = range_description(range, [](T x) { return text_of(x); }, !(range.most < largest));
   }
 
   std::vector<OutlineNode>& nodes_;

@@ -21,7 +21,7 @@ constexpr std::align_val_t kLine{64};
 void* allocate_large(std::size_t bytes) {
   if (bytes < kLarge) return ::operator new(bytes, kLine);
   const std::size_t pages = (bytes + kPage - 1) / kPage;
-  void* memory = ::operator new(pages* kPage, std::align_val_t{kPage});
+  void* memory = ::operator new(pages * kPage, std::align_val_t{kPage});
 #ifdef MADV_HUGEPAGE
   madvise(memory, pages * kPage, MADV_HUGEPAGE);
 #endif

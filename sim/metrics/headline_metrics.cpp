@@ -10,8 +10,7 @@ namespace shardsim {
 
 std::string resolve_metric_pointer(std::string_view metric_name) {
   std::string label{metric_name};
-  std::ranges::replace_if(
-      label, [](char c) { return c == '_' || c == '-'; }, ' ');
+  std::ranges::replace_if(label, [](char c) { return c == '_' || c == '-'; }, ' ');
   for (const auto& [metric, headline] : kHeadlineLabels) {
     if (headline == label) return std::string{metric};
   }

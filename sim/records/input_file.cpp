@@ -151,7 +151,7 @@ class FileSource final : public ByteSource {
   off_t bytes_read() const { return offset_ - start_; }
 
   std::uint64_t size() const {
-    struct stat status {};
+    struct stat status{};
     if (::fstat(file_->get(), &status) != 0) return 0;
     return static_cast<std::uint64_t>(std::max<off_t>(0, status.st_size - start_));
   }
@@ -178,7 +178,7 @@ std::unique_ptr<FileSource> open_file_source(const std::string& path, const std:
                                                   ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 3)
                                                   : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   };
-  struct stat status {};
+  struct stat status{};
   if (!standard_input && ::stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode)) {
     return std::make_unique<FileSource>(spool_pipe_once(status, name, open), 0, name);
   }

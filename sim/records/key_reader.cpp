@@ -34,9 +34,11 @@ constexpr ColumnRole kListKeyRole{
 /// Whether the rows of a table are requests rather than keys: they have times, and keys repeat.
 bool rows_are_requests(const TablePreview& preview, const ColumnPreview& keys) {
   return keys.values.size() < keys.filled &&
-         std::ranges::any_of(preview.columns, [](const ColumnPreview& c) {
-           return c.has_dates() || c.has_any_word_in_name("time timestamp ts t");
-         });
+         std::ranges::any_of(
+             preview.columns,
+             [](const ColumnPreview& c) {
+               return c.has_dates() || c.has_any_word_in_name("time timestamp ts t");
+             });
 }
 
 }  // namespace

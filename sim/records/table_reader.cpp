@@ -259,8 +259,9 @@ void TableReader::note_skipped_line() {
 bool TableReader::has_wrong_field_count() {
   const auto fields = this->fields();
   return fields.size() < columns_.size() ||
-         std::ranges::any_of(fields.subspan(columns_.size()),
-                             [](std::string_view f) { return !trimmed_field(f).empty(); });
+         std::ranges::any_of(
+             fields.subspan(columns_.size()),
+             [](std::string_view f) { return !trimmed_field(f).empty(); });
 }
 
 void TableReader::throw_ambiguous_value(std::size_t column_index, const std::string& readings,

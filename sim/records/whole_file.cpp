@@ -30,8 +30,8 @@ namespace {
 /// Whether the path still leads to the open file. Another process may have removed or replaced it
 /// since it was opened.
 bool path_refers_to_open_file(const std::filesystem::path& path, int file_descriptor) {
-  struct stat opened {};
-  struct stat info {};
+  struct stat opened{};
+  struct stat info{};
   return ::fstat(file_descriptor, &opened) == 0 && ::lstat(path.c_str(), &info) == 0 &&
          opened.st_dev == info.st_dev && opened.st_ino == info.st_ino;
 }
@@ -59,7 +59,7 @@ InputFileSet& protected_input_files() {
 }
 
 void throw_if_input_file(const std::filesystem::path& path) {
-  struct stat info {};
+  struct stat info{};
   if (::stat(path.c_str(), &info) != 0) return;
   InputFileSet& read = protected_input_files();
   const std::lock_guard lock{read.mutex};
@@ -71,7 +71,7 @@ void throw_if_input_file(const std::filesystem::path& path) {
 
 /// A new file may get the inode of an input file that was deleted after it was read.
 void unprotect_inode_of(int new_file_descriptor) {
-  struct stat info {};
+  struct stat info{};
   if (::fstat(new_file_descriptor, &info) != 0) return;
   InputFileSet& read = protected_input_files();
   const std::lock_guard lock{read.mutex};
@@ -80,11 +80,11 @@ void unprotect_inode_of(int new_file_descriptor) {
 
 /// The descriptor of stdout or stderr if the path is a link to it, such as /dev/stdout; else -1.
 int standard_stream_at(const std::filesystem::path& path) {
-  struct stat target {};
+  struct stat target{};
   std::error_code unknown;
   if (!std::filesystem::is_symlink(path, unknown) || ::stat(path.c_str(), &target) != 0) return -1;
   for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
-    struct stat open {};
+    struct stat open{};
     if (::fstat(stream, &open) == 0 && open.st_dev == target.st_dev && open.st_ino == target.st_ino)
       return stream;
   }
@@ -246,7 +246,7 @@ void protect_input_file(const struct stat& file) {
 }
 
 void protect_input_file(const std::filesystem::path& file) {
-  struct stat info {};
+  struct stat info{};
   if (::stat(file.c_str(), &info) == 0) protect_input_file(info);
 }
 
@@ -321,7 +321,7 @@ void check_writable(const std::filesystem::path& file) {
   make_folder(folder, reported);
   remove_stale_temp_files(folder);
   const TempOutputFile probe{folder, reported};
-  struct stat info {};
+  struct stat info{};
   const bool exists = ::lstat(file.c_str(), &info) == 0;
   if (!exists && errno != ENOENT)
     throw_write_error(file, errno);  // for example, a name that is too long

@@ -140,7 +140,8 @@ bool GrowthWatch::grows(const Level& level, double min_rise) const {
   return minima[0] < minima[2] && minima[2] < minima[3] && rise > min_rise + fluctuation;
 }
 
-bool GrowthWatch::grows_on_node(std::size_t node, double NodeQueue::*level, double min_rise) const {
+bool GrowthWatch::grows_on_node(std::size_t node, double NodeQueue::* level,
+                                double min_rise) const {
   return grows(
       [=](const Look& look) { return node < look.nodes.size() ? look.nodes[node].*level : NAN; },
       min_rise);

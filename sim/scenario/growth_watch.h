@@ -78,7 +78,7 @@ class GrowthWatch {
   /// `level` gives NaN for a look that lacks it.
   template <class Level>
   bool grows(const Level& level, double min_rise) const;
-  bool grows_on_node(std::size_t node, double NodeQueue::*level, double min_rise) const;
+  bool grows_on_node(std::size_t node, double NodeQueue::* level, double min_rise) const;
 
   const Scenario* scenario_;
   GrowthRules rules_;

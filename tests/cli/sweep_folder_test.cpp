@@ -109,7 +109,7 @@ TEST_F(SweepFolders, ResultFolderIsNamedAfterConfigFileByDefault) {
 std::vector<std::uint64_t> files_of(const std::set<std::string>& names) {
   std::vector<std::uint64_t> all;
   for (const std::string& name : names) {
-    struct stat file {};
+    struct stat file{};
     EXPECT_EQ(::stat(("results/tiny/" + name).c_str(), &file), 0) << name;
     all.push_back(file.st_ino);
   }

@@ -42,8 +42,8 @@ constexpr const char* kOnePointPerDevice =
 // A view counter and a dashboard row have 16 bytes, an entry of a video index has 100, and a
 // user takes 20 bytes for each end of 20 edges, and in the timeline for 2 tweets of 20 followees.
 constexpr std::array kDesigns{
-    Design{"kv_store", "kv_store", nullptr, "get", kValue* kKeys},
-    Design{"time_series", "time_series", kOnePointPerDevice, "last", kValue* kKeys},
+    Design{"kv_store", "kv_store", nullptr, "get", kValue * kKeys},
+    Design{"time_series", "time_series", kOnePointPerDevice, "last", kValue * kKeys},
     Design{"feed", "feed", R"("fan_out": "read", "page": 2, "followers": { "mean": 20 })", "tweet",
            (2 * kValue + 2 * 20 * 20) * kKeys},
     Design{"feed_with_timelines", "feed",
@@ -54,9 +54,9 @@ constexpr std::array kDesigns{
            R"("by_creator": "global", "creators": 20000, "creator_exponent": 0)", "get",
            (kValue + 16 + 100) * kKeys},
     Design{"analytics", "analytics", R"("partitions": 4096)", "dashboard", (kValue + 16) * kKeys},
-    Design{"orders", "orders", R"("past_orders": 2)", "list", 2 * kValue* kKeys},
+    Design{"orders", "orders", R"("past_orders": 2)", "list", 2 * kValue * kKeys},
     Design{"orders_with_index", "orders", R"("past_orders": 2, "by_order": "global")", "list",
-           2 * 2 * kValue* kKeys},
+           2 * 2 * kValue * kKeys},
 };
 constexpr const Design& kKvStore = kDesigns[0];
 constexpr const Design& kTimeSeries = kDesigns[1];

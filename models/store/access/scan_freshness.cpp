@@ -78,9 +78,8 @@ void ScanFreshness::begin(const ReadQuery& query, std::span<const KeyRead> keys,
     for (std::uint32_t r = 0; r < asked.size(); ++r)
       probes.by_node.push_back({asked[r].value, p, r});
   }
-  std::ranges::sort(probes.by_node, {}, [](const Probes::Asked& a) {
-    return std::pair{a.node, a.probe};
-  });
+  std::ranges::sort(probes.by_node, {},
+                    [](const Probes::Asked& a) { return std::pair{a.node, a.probe}; });
 }
 
 void ScanFreshness::add_probes(const ReadQuery& query, std::span<const KeyRead> keys,

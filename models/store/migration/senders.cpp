@@ -88,9 +88,8 @@ std::vector<SenderShare> choose_senders(std::vector<SenderPart> parts, const Nod
     }
   }
 
-  std::ranges::stable_sort(parts, {}, [](const SenderPart& p) {
-    return std::tuple{p.source, p.destination, p.sender};
-  });
+  std::ranges::stable_sort(
+      parts, {}, [](const SenderPart& p) { return std::tuple{p.source, p.destination, p.sender}; });
   std::vector<SenderShare> shares;
   for (std::size_t i = 0; i < parts.size();) {
     const std::size_t first = shares.size();

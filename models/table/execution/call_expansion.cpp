@@ -95,9 +95,8 @@ void CallExpansion::expand(const PreparedCall& call, const CallDraws& draws, con
     }
   }
   if (out.locks.size() <= 1) return;
-  std::ranges::sort(out.locks, {}, [](const Key& key) {
-    return std::pair{key.hash, key.position};
-  });
+  std::ranges::sort(out.locks, {},
+                    [](const Key& key) { return std::pair{key.hash, key.position}; });
   out.locks.erase(std::ranges::unique(out.locks).begin(), out.locks.end());
 }
 

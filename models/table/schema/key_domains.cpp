@@ -180,10 +180,9 @@ std::string key_domain_name(const Schema& schema, std::size_t domain) {
     }
   }
   if (counts.empty()) return qualified;
-  return std::ranges::min_element(counts, {},
-                                  [](const auto& entry) {
-                                    return std::pair{-entry.second, entry.first.size()};
-                                  })
+  return std::ranges::min_element(
+             counts, {},
+             [](const auto& entry) { return std::pair{-entry.second, entry.first.size()}; })
       ->first;
 }
 

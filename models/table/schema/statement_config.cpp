@@ -91,13 +91,13 @@ void AccessConfig::describe(Fields& settings) {
   settings.field("selectivity", selectivity,
                  "The fraction of the rows that pass the other filters, such as LIKE.",
                  {0, 1, true});
-  describe_named(
-      settings, "range", range, "fraction",
-      R"(Ranges on other columns than time, as in { "price": { "fraction": 0.01 } }.)",
-      [](double& fraction, Fields& inner) {
-        if (fraction == 0) fraction = 1;
-        inner.field("fraction", fraction, "The fraction of the rows in the range.", {0, 1, true});
-      });
+  describe_named(settings, "range", range, "fraction",
+                 R"(Ranges on other columns than time, as in { "price": { "fraction": 0.01 } }.)",
+                 [](double& fraction, Fields& inner) {
+                   if (fraction == 0) fraction = 1;
+                   inner.field("fraction", fraction, "The fraction of the rows in the range.",
+                               {0, 1, true});
+                 });
   settings.field("last", last, "A range on the time column that ends now.", kTableTimeSpans);
   settings.field("recent", recent,
                  "The statement is about one of this many newest rows. 0: about any row.",

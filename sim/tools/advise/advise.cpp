@@ -219,7 +219,7 @@ class ConfigChangeSearch {
 
 /// Whether `a` is clearly better than `b` and costs no more in any respect.
 bool is_better_at_no_higher_cost(const RemedyTrial& a, const RemedyTrial& b) {
-  const auto no_more = [&](double RemedyCost::*what) {
+  const auto no_more = [&](double RemedyCost::* what) {
     // Costs within 2% count as equal. The small constant covers costs that are both 0.
     return !(a.cost.*what > 1.02 * b.cost.*what + 1e-4);
   };

@@ -181,13 +181,13 @@ std::span<const ChangeTrials::Run> ChangeTrials::runs_without_selection_bias(
   return all.size() > 1 ? all.subspan(1) : all;
 }
 
-Series ChangeTrials::metric_to_slo_ratios(const ChangeSet& set, double Run::*usage) const {
+Series ChangeTrials::metric_to_slo_ratios(const ChangeSet& set, double Run::* usage) const {
   Series s;
   for (const Run& run : runs_without_selection_bias(set)) s.values.push_back(run.*usage);
   return s;
 }
 
-double ChangeTrials::typical_metric_to_slo_ratio(const ChangeSet& set, double Run::*usage) const {
+double ChangeTrials::typical_metric_to_slo_ratio(const ChangeSet& set, double Run::* usage) const {
   Series s = metric_to_slo_ratios(set, usage);
   if (advice.goal == AdviceGoal::slo) return mean_of(s, 1).value;
   std::ranges::sort(s.values);

@@ -86,10 +86,10 @@ struct ChangeTrials {
   /// The runs that count toward a trial's result: all but the first, which has selection bias; the
   /// first if there is no other.
   std::span<const Run> runs_without_selection_bias(const ChangeSet& set) const;
-  Series metric_to_slo_ratios(const ChangeSet& set, double Run::*usage = &Run::usage) const;
+  Series metric_to_slo_ratios(const ChangeSet& set, double Run::* usage = &Run::usage) const;
   /// A trial's SLO usage, as the mean over runs_without_selection_bias(). Without an SLO it is the
   /// median, because a run that fails at any rate has an arbitrarily high usage.
-  double typical_metric_to_slo_ratio(const ChangeSet& set, double Run::*usage = &Run::usage) const;
+  double typical_metric_to_slo_ratio(const ChangeSet& set, double Run::* usage = &Run::usage) const;
 
   /// The runs that count, with each trial as a design of a sweep.
   std::vector<RunRecord> records_of(std::span<const ChangeSet> sets) const;

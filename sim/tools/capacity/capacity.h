@@ -62,12 +62,12 @@ struct ListedTrial {
 /// The max throughput or minimum cluster size (the limit) of one design. Utilizations are those
 /// at the limit, in the challenge that sets it.
 struct SustainedLoad {
-  Selection values;          ///< the values of the swept settings
-  Series limits;             ///< the max throughput of each ranking seed, or else the one limit
-  Estimate limit;            ///< mean of `limits`, with a 95% confidence interval
-  double max_rate{NAN};      ///< without CapacityOptions::rate: the highest that holds
-  std::string letters;       ///< significance group of the design; see significance_letters()
-  std::string breaks_first;  ///< what happens beyond the limit: "the p99 latency … reaches …"
+  Selection values;              ///< the values of the swept settings
+  Series limits;                 ///< the max throughput of each ranking seed, or else the one limit
+  Estimate limit;                ///< mean of `limits`, with a 95% confidence interval
+  double max_rate{NAN};          ///< without CapacityOptions::rate: the highest that holds
+  std::string letters;           ///< significance group of the design; see significance_letters()
+  std::string breaks_first;      ///< what happens beyond the limit: "the p99 latency … reaches …"
   double hottest_utilisation{};  ///< CPU utilization of the most loaded node
   double mean_utilisation{};     ///< mean CPU utilization of all nodes, including dead ones
   std::string error;             ///< why no limit was found; empty otherwise

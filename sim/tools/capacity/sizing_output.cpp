@@ -117,7 +117,7 @@ DataTable SizingOutput::table(TableIn format) const {
     for (std::size_t i = 0; i < designs.size(); ++i)
       table.rows[i].emplace_back(text_of(designs[i]));
   };
-  const auto add_count = [&](const char* title, auto SizedCluster::*count) {
+  const auto add_count = [&](const char* title, auto SizedCluster::* count) {
     add(title, Align::right, [&](const auto* d) { return machine_count_text(d->sized.*count); });
   };
   add("design", Align::left, [this](const auto* d) { return name_of(*d); });

@@ -25,7 +25,7 @@ using Json = nlohmann::ordered_json;
 std::string latency_curves_chart(const LatencyCurves& curves, const Terminal& terminal) {
   using Load = LatencyCurves::Load;
   struct Percentile {
-    double Load::*us;
+    double Load::* us;
     char line;
     char point;
   };

@@ -49,8 +49,7 @@ ReadScenario read_with_product_defaults(const JsonValue& config, const std::stri
   const auto read = [&](const JsonValue& complete) {
     Scenario scenario{registries};
     scenario.set_base_folder(folder);
-    ReadReport report = read_fields(
-        complete, file, [&](Fields& f) { f.add(scenario); }, hints);
+    ReadReport report = read_fields(complete, file, [&](Fields& f) { f.add(scenario); }, hints);
     return ReadScenario{std::move(scenario), std::move(report)};
   };
   const JsonValue complete = with_product_defaults(config);

@@ -180,7 +180,7 @@ void PointSelector::select_displayed_designs() {
   for (const NamesOfPoint& point : points) append_unique(names, point.displayed);
   std::set<Selection> kept;
   config_.omitted_designs = names;
-  const auto keep = [&](const std::string& name, std::set<std::string> NamesOfPoint::*kind) {
+  const auto keep = [&](const std::string& name, std::set<std::string> NamesOfPoint::* kind) {
     bool found = false;
     for (const NamesOfPoint& point : points) {
       if (!(point.*kind).contains(name)) continue;

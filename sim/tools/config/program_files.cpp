@@ -33,7 +33,7 @@ std::filesystem::path executable_path() {
 /// `report` runs scripts from these folders. Below /tmp, anybody could create one at the expected
 /// path, so it must belong to the user, to root or to the owner of the binary.
 std::filesystem::path folder_if_owner_is_trusted(const std::filesystem::path& folder) {
-  struct stat status {};
+  struct stat status{};
   if (::stat(folder.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) return {};
   const uid_t owner = status.st_uid;
   const bool trusted = owner == 0 || owner == ::geteuid() ||

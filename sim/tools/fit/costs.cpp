@@ -48,7 +48,7 @@ std::vector<MeasuredLoad> highest_measured_load_levels(Spans spans, const Calibr
 }
 
 /// The read-only or write-only spans that have the fewest records per request.
-Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
+Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpan::* work) {
   Spans found;
   double min_records = INFINITY;
   for (const MeasuredSpan& s : spans) {

@@ -135,7 +135,7 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakeu
     costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
   } else {
     squares = fit_mean_service_times(spans, wakeups_per_s, costs);
-    const auto differs = [&](CostEstimate CalibratedWork::*term) {
+    const auto differs = [&](CostEstimate CalibratedWork::* term) {
       const CostEstimate& read = costs.reads.*term;
       const CostEstimate& write = costs.writes.*term;
       return read.known && write.known &&

@@ -74,7 +74,7 @@ bool is_scan_span(const MeasuredSpan& span) {
 
 void calibrate_scans(const Spans& scans, std::uint32_t cores, CalibratedCosts& costs) {
   constexpr std::size_t kMinSpansForInterval = 4;
-  const auto estimate = [&](double ScanTimes::*time) -> CostEstimate {
+  const auto estimate = [&](double ScanTimes::* time) -> CostEstimate {
     const double us = fit_scan_times(scans, cores, costs).*time;
     if (std::isnan(us)) return {};
     if (scans.size() < kMinSpansForInterval) return {us, kNotMeasured, true};

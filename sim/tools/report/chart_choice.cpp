@@ -459,8 +459,7 @@ class SweepLayout {
 }  // namespace
 
 std::string comparable_name(std::string name) {
-  std::ranges::replace_if(
-      name, [](char c) { return c == '_' || c == '-'; }, ' ');
+  std::ranges::replace_if(name, [](char c) { return c == '_' || c == '-'; }, ' ');
   return lower_case(name);
 }
 

@@ -78,8 +78,8 @@ NumberedPaths siblings_inside(const fs::path& folder) { return {folder / "earlie
 
 bool can_have_sibling_beside(const fs::path& folder) {
   const fs::path parent = folder.has_parent_path() ? folder.parent_path() : ".";
-  struct stat own {};
-  struct stat around {};
+  struct stat own{};
+  struct stat around{};
   return folder.filename() != "." && folder.filename() != ".." && folder.has_filename() &&
          ::access(parent.c_str(), W_OK) == 0 && ::stat(folder.c_str(), &own) == 0 &&
          ::stat(parent.c_str(), &around) == 0 && own.st_dev == around.st_dev;

@@ -134,7 +134,7 @@ bool SetupSettings::has_replica_sets() const {
 std::string SetupSettings::describe_topology(bool of_defaults) const {
   const TopologyConfig& topology = scenario_->cluster.topology;
   std::vector<std::string> parts;
-  const auto add = [&](const std::string& noun, std::uint32_t TopologyConfig::*count,
+  const auto add = [&](const std::string& noun, std::uint32_t TopologyConfig::* count,
                        const char* unit) {
     const std::string setting = "/cluster/topology/" + noun + "s";
     const ResolvedValue* value = find_setting(setting);

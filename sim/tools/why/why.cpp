@@ -95,7 +95,7 @@ Document root_cause_document(const Culprit& culprit, Bottleneck bottleneck) {
       fmt::format("{} from {} to {}", culprit.pointer, culprit.now_label, culprit.instead_label);
   for (const auto& [setting, value] : culprit.with)
     change += fmt::format(", {} to {}", setting, value);
-  const auto effect = [&](const char* label, const char* unit, double Symptoms::*what) {
+  const auto effect = [&](const char* label, const char* unit, double Symptoms::* what) {
     return fmt::format("{} from {} to {} in a short run", label,
                        format_value(unit, culprit.before.*what),
                        format_value(unit, culprit.after.*what));

@@ -52,9 +52,7 @@ TEST(PlanSearch, PlanSettingSelectsThePlan) {
   for (const NamedPlan& found : search_schema_plans(*schema, kVitess)) {
     Json table = helpdesk();
     table["plan"] = schema.json_of(found.plan);
-    EXPECT_EQ(
-        *TestSchema { table } -> configured_plan(), found.plan)
-        << found.name;
+    EXPECT_EQ(*TestSchema{table}->configured_plan(), found.plan) << found.name;
   }
 }
 

@@ -301,9 +301,7 @@ TEST(SearchAfterChanges, CockroachDbFindsRowsByAGlobalIndexAndKeepsUniqueness) {
     EXPECT_EQ(std::ranges::count(plan.work, WorkKind::unique_constraint, &WorkItem::kind), 0);
     Json written = helpdesk();
     written["plan"] = schema.json_of(found.plan);
-    EXPECT_EQ(
-        *TestSchema { written } -> configured_plan(), found.plan)
-        << found.name;
+    EXPECT_EQ(*TestSchema{written}->configured_plan(), found.plan) << found.name;
   }
 }
 

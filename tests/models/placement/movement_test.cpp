@@ -117,9 +117,8 @@ TEST(Movement, MovedFractionIsExactForIntervalBasedPlacements) {
       const Movement moved = movement(*from, *to, {});
       EXPECT_TRUE(moved.exact);
       EXPECT_NEAR(moved.keys_moved_fraction, moved_by_brute_force(*from, *to), 1e-15) << name;
-      EXPECT_TRUE(std::ranges::is_sorted(moved.flows, {}, [](const Flow& f) {
-        return std::pair{f.source, f.destination};
-      }));
+      EXPECT_TRUE(std::ranges::is_sorted(
+          moved.flows, {}, [](const Flow& f) { return std::pair{f.source, f.destination}; }));
     }
   }
 }

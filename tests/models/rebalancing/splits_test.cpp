@@ -100,7 +100,7 @@ RC_GTEST_PROP(Splits, SplitPartitionsCoverKeySpaceAndConserveBytesAndRates, ()) 
   const ResizeResult now = resize_partitions(before, rule, requested, {});
   RC_ASSERT(now.partitions.size() == before.size() + now.splits - now.merges);
   std::set<std::uint32_t> numbers;
-  const auto sum = [](const std::vector<MeasuredPartition>& all, double MeasuredPartition::*of) {
+  const auto sum = [](const std::vector<MeasuredPartition>& all, double MeasuredPartition::* of) {
     double total = 0;
     for (const MeasuredPartition& p : all) total += p.*of;
     return total;

@@ -37,7 +37,7 @@ SurvivalBounds::SurvivalBounds(const std::vector<Period>& durations, std::size_t
 
 AllowedValues SurvivalBounds::percentile_us(double quantile) const {
   constexpr double kResolution = 0.004;
-  const auto percentile = [&](double AllowedValues::*bound) -> double {
+  const auto percentile = [&](double AllowedValues::* bound) -> double {
     for (const Step& step : steps_) {
       if (step.survival.*bound <= 1 - quantile + 1e-11) return in_us(step.duration);
     }

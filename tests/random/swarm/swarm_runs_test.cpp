@@ -308,10 +308,8 @@ TEST(Shrink, KeepsOnlyTheEventAndSettingThatCauseTheFailure) {
 }
 
 TEST(Shrink, ConfigShrinkingStopsAtTheTrialLimit) {
-  EXPECT_EQ(shrink(
-                draw_run(3, 5000).plan.config, [](const JsonValue&) { return true; }, 7)
-                .tried,
-            7u);
+  EXPECT_EQ(
+      shrink(draw_run(3, 5000).plan.config, [](const JsonValue&) { return true; }, 7).tried, 7u);
 }
 
 TEST(IsolatedWork, ChildProcessRunnerReportsResultsCrashesAndTimeouts) {

@@ -278,8 +278,8 @@ TEST(Clients, HedgesAreLimitedByHedgeBudget) {
   c.retries = 0;
   c.timeout = 10s;
   c.hedge = {.on = true, .after = 1ms, .quantile = 0.95, .at_most_extra = 0.05, .cancel = false};
-  const ClientRun r = run_clients(
-      c, [](const Attempt&, NodeId) { return Answer{.after = 5ms}; }, 1000, 10ms);
+  const ClientRun r =
+      run_clients(c, [](const Attempt&, NodeId) { return Answer{.after = 5ms}; }, 1000, 10ms);
   EXPECT_EQ(r.counters.hedges, 50u);
   EXPECT_EQ(r.counters.hedges_refused, 950u);
 }

@@ -56,9 +56,9 @@ std::string plan_greedily_from_json(std::string_view line) {
   Json moves = Json::array();
   for (const PlannedMove& m :
        planner::greedy.plan({.partitions = partitions,
-       .nodes = nodes,
-       .spread = request.at("spread") == "zone" ? Spread::zone : Spread::node,
-       .most_moves = limit.is_null() ? 0 : limit.get<std::size_t>()})) {
+                             .nodes = nodes,
+                             .spread = request.at("spread") == "zone" ? Spread::zone : Spread::node,
+                             .most_moves = limit.is_null() ? 0 : limit.get<std::size_t>()})) {
     moves.push_back({{"partition", m.partition.value}, {"from", m.from.value}, {"to", m.to.value}});
   }
   return Json{{"moves", moves}}.dump();

@@ -48,7 +48,7 @@ void keep_worst_seed(ScorecardCell& cell, ScorecardCell seed) {
 
 /// The element with this key, which is appended if there is none.
 template <class Element>
-Element& element_with(std::vector<Element>& all, Selection Element::*key, Selection value) {
+Element& element_with(std::vector<Element>& all, Selection Element::* key, Selection value) {
   const auto found = std::ranges::find(all, value, key);
   if (found != all.end()) return *found;
   all.emplace_back().*key = std::move(value);
@@ -175,9 +175,8 @@ JoinRelief ScoredDesign::relief() const {
 }
 
 const ScorecardCell* ScoredDesign::closest_cell() const {
-  const auto closest = std::ranges::max_element(cells, {}, [](const ScorecardCell& c) {
-    return std::pair{c.is_close(), c.demand()};
-  });
+  const auto closest = std::ranges::max_element(
+      cells, {}, [](const ScorecardCell& c) { return std::pair{c.is_close(), c.demand()}; });
   return closest->is_close() ? &*closest : nullptr;
 }
 

@@ -409,7 +409,7 @@ std::string ScorecardText::best_by_metric_line() const {
     }
     const std::string subject = leaders.empty()       ? "no value"
                                 : leaders.size() == 1 ? design_list(leaders)
-                                : is_tie              ? "a tie of " + design_list(leaders)
+                                : is_tie ? "a tie of " + design_list(leaders)
                                          : "inconclusive between " + design_list(leaders);
     auto same = std::ranges::find(outcomes, subject, [](const auto& o) { return o.first; });
     if (same == outcomes.end()) same = outcomes.insert(same, {subject, {}});
