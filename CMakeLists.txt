@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 file(STRINGS sim/scenario/version.h version REGEX "kVersion = ")
 string(REGEX MATCH "[0-9.]+" version "${version}")
@@ -8,14 +8,16 @@ project(
   DESCRIPTION "Discrete-event simulator of sharded clusters"
   LANGUAGES CXX)
 
+include(cmake/compiler.cmake)
+
 option(SHARDSIM_COMMAND "Build the command" ${PROJECT_IS_TOP_LEVEL})
 option(SHARDSIM_TESTS "Build the tests and benchmarks" OFF)
 option(SHARDSIM_INSTALL "Make the install target" ${PROJECT_IS_TOP_LEVEL})
 option(SHARDSIM_STANDALONE "Build standalone/shardsim, a static binary with the report page inside" OFF)
-# Warnings are errors only with Debian 12's g++, which builds every change. Other compilers may emit
-# additional warnings.
+# Warnings are errors only with GCC 16, which builds every change. Other compilers may emit additional
+# warnings.
 set(tested OFF)
-if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 17)
   set(tested ON)
 endif()
 option(SHARDSIM_WERROR "Treat warnings as errors" ${tested})
@@ -79,7 +81,7 @@ add_library(shardsim::shardsim ALIAS shardsim)
 # Without a separate target, file generation would wait for the layers.
 add_custom_target(shardsim_generated DEPENDS ${generated})
 add_dependencies(shardsim shardsim_generated)
-target_compile_features(shardsim PUBLIC cxx_std_20)
+target_compile_features(shardsim PUBLIC cxx_std_23)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD OFF
                                           VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # Every header must be self-contained. Either its source file includes it first, which a test checks, or

@@ -18,7 +18,7 @@ macro(add_layer name)
   target_link_libraries(${layer_target} PRIVATE ${layer_USES} shardsim_flags ${public_libraries}
                                                 ${header_libraries} ${private_libraries})
   target_include_directories(${layer_target} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_features(${layer_target} PRIVATE cxx_std_20)
+  target_compile_features(${layer_target} PRIVATE cxx_std_23)
   list(APPEND layer_objects $<TARGET_OBJECTS:${layer_target}>)
 endmacro()
 

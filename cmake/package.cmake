@@ -15,5 +15,5 @@ happens when keys go hot, nodes join and machines fail.")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "nodejs, librsvg2-bin") # for exporting charts as files
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "nodejs (>= 26), librsvg2-bin") # for exporting charts as files
 include(CPack)

@@ -13,7 +13,7 @@ function(use_precompiled_header target group name header)
   if(NOT TARGET precompile_${name})
     separate_arguments(flags NATIVE_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_DEBUG}")
     set(compile ${CMAKE_CXX_COMPILER} ${flags} $<TARGET_PROPERTY:${target},COMPILE_OPTIONS> ${ARGN}
-                -std=c++20 -w -I${PROJECT_SOURCE_DIR}
+                -std=c++23 -w -I${PROJECT_SOURCE_DIR}
                 "-D$<JOIN:$<TARGET_PROPERTY:${target},COMPILE_DEFINITIONS>,$<SEMICOLON>-D>"
                 -x c++-header ${PROJECT_SOURCE_DIR}/${header})
     # ccache hashes NAME.pch.sum instead of NAME.pch, which contains paths of the checkout.

@@ -30,9 +30,12 @@ set(static_fmt ${PROJECT_BINARY_DIR}/static_fmt.cpp)
 file(CONFIGURE OUTPUT ${static_fmt} CONTENT "#define FMT_HEADER_ONLY 1\n#include <fmt/format.h>\n")
 set_source_files_properties(${static_fmt} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                                                      COMPILE_OPTIONS "-O1;-fno-inline;-fkeep-inline-functions;-w")
-add_executable(shardsim_standalone sim/main.cpp ${static_fmt} ${PROJECT_BINARY_DIR}/bundled_files.cpp)
+add_library(shardsim_static_fmt OBJECT ${static_fmt})
+target_compile_features(shardsim_static_fmt PRIVATE cxx_std_23)
+target_link_libraries(shardsim_static_fmt PRIVATE ${fmt_target})
+add_executable(shardsim_standalone sim/main.cpp $<TARGET_OBJECTS:shardsim_static_fmt> ${PROJECT_BINARY_DIR}/bundled_files.cpp)
 add_dependencies(shardsim_standalone shardsim)
-target_compile_features(shardsim_standalone PRIVATE cxx_std_20)
+target_compile_features(shardsim_standalone PRIVATE cxx_std_23)
 target_include_directories(shardsim_standalone PRIVATE $<TARGET_PROPERTY:shardsim,INTERFACE_INCLUDE_DIRECTORIES>)
 target_link_libraries(shardsim_standalone PRIVATE shardsim_flags $<TARGET_FILE:shardsim> ${archives} Threads::Threads)
 target_link_options(shardsim_standalone PRIVATE -static -s)
@@ -41,3 +44,7 @@ set_target_properties(shardsim_standalone PROPERTIES OUTPUT_NAME shardsim CXX_EX
 # The licenses of its libraries ask that this file be passed on with it.
 add_custom_command(TARGET shardsim_standalone POST_BUILD
                    COMMAND ${PROJECT_SOURCE_DIR}/cmake/write_notices command > standalone/notices.txt VERBATIM)
+
+# The command in the packages contains its C++ libraries too, since Debian's libstdc++ is older than the compiler's.
+target_sources(shardsim_cli PRIVATE $<TARGET_OBJECTS:shardsim_static_fmt>)
+target_link_options(shardsim_cli PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)

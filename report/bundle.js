@@ -40,7 +40,7 @@ async function write(name, text) {
 
 const figures = await bundled('src/files.js', {
   platform: 'node',
-  target: 'node18',
+  target: 'node26',
   format: 'esm',
   external: ['canvas'],
 });

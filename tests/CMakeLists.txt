@@ -28,7 +28,7 @@ list(JOIN not_sanitized ":" not_sanitized)
 
 add_library(shardsim_test_paths STATIC support/paths.cpp)
 target_include_directories(shardsim_test_paths PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_features(shardsim_test_paths PRIVATE cxx_std_20)
+target_compile_features(shardsim_test_paths PRIVATE cxx_std_23)
 target_compile_definitions(shardsim_test_paths PRIVATE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                                                        SHARDSIM_BINARY="${PROJECT_BINARY_DIR}/shardsim")
 
@@ -42,6 +42,8 @@ target_link_libraries(
 target_compile_options(
   shardsim_test_support INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og;-g0>
                                   $<$<CONFIG:Debug>:-O0;-fno-sanitize=undefined>)
+# RapidCheck uses std::aligned_storage, which C++23 deprecates. Clang reports that in the templates' users.
+target_compile_options(shardsim_test_support INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 # Optional: gold links in half the time. The linker takes the first copy of an inline function, so the
 # tests run faster if the optimized library comes before them.
 include(CheckLinkerFlag)
@@ -254,7 +256,7 @@ endforeach()
 
 add_executable(quorum_floor bench/quorum_floor.cpp)
 target_include_directories(quorum_floor PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_features(quorum_floor PRIVATE cxx_std_20)
+target_compile_features(quorum_floor PRIVATE cxx_std_23)
 target_link_libraries(quorum_floor PRIVATE shardsim_flags)
 add_dependencies(tests_bench quorum_floor)
 if(TARGET shardsim_cli)

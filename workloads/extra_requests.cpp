@@ -30,7 +30,7 @@ void ExtraConfig::describe(Fields& settings, std::span<const Operation> operatio
   for (const Operation& o : operations) {
     if (!o.new_key) allowed.push_back(o.name);
   }
-  if (std::ranges::count(allowed, operation) == 0) {
+  if (!std::ranges::contains(allowed, operation)) {
     settings.objection("operation",
                        fmt::format(R"("{}" is no operation on existing keys; one of {})", operation,
                                    fmt::join(allowed, ", ")));

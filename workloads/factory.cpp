@@ -269,7 +269,7 @@ void BuiltInWorkloadFactory::describe_key_settings(Fields& settings,
 bool BuiltInWorkloadFactory::mix_includes(std::string_view operation) const {
   const auto found = config_.mix.find(operation);
   return (found != config_.mix.end() && found->second > 0) ||
-         std::ranges::count(config_.extra, operation, &ExtraConfig::operation) > 0;
+         std::ranges::contains(config_.extra, operation, &ExtraConfig::operation);
 }
 
 void BuiltInWorkloadFactory::report_supplied_settings(Fields& settings) const {

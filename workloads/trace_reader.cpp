@@ -299,9 +299,8 @@ bool TraceReader::parse_operation_field(TraceRow& row) {
   if (word == operation_aliases_.end()) {
     word = std::ranges::find_if(operation_aliases_, [text](const OperationAlias& w) {
       // A config has escapes for bytes that are not UTF-8.
-      return w.text.find('\\') == std::string::npos
-                 ? equal_ignoring_case(w.text, text)
-                 : equal_ignoring_case(w.text, escape_invalid_utf8(text));
+      return !w.text.contains('\\') ? equal_ignoring_case(w.text, text)
+                                    : equal_ignoring_case(w.text, escape_invalid_utf8(text));
     });
   }
   if (word != operation_aliases_.end()) {

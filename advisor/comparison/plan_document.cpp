@@ -70,7 +70,7 @@ class PlanWriter {
     TableRoles roles = table_roles(planned_tables_json(plan_), is_verbose_);
     is_abridged_ |= roles.is_abridged;
     doc_.table(std::move(roles.table), TableIn::terminal);
-    if (std::ranges::count(plan_.tables, TableRole::distributed, &PlannedTable::role) > 0)
+    if (std::ranges::contains(plan_.tables, TableRole::distributed, &PlannedTable::role))
       doc_.note("The tables of a family are co-located.");
   }
 

@@ -158,7 +158,7 @@ Document sharding_plans_document(const RankedSweep& ranked, Verbosity level) {
     router_cores.push_back(point.mean(kRouterCores) / point.mean(kOfferedRate) *
                            point.mean(kMaxThroughput));
   }
-  if (std::ranges::count(metrics, kRouterCores) == 0) router_cores.clear();
+  if (!std::ranges::contains(metrics, kRouterCores)) router_cores.clear();
   return doc.chart(
       [plans = std::move(plans), labels, level, router_cores](const Terminal& terminal) {
         return format_plan_comparison(plans, labels, terminal, level == Verbosity::verbose,

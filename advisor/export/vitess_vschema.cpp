@@ -121,7 +121,7 @@ class VSchemaWriter {
   static std::vector<std::string> lookup_source_columns(const PlannedTable& table,
                                                         const std::string& column) {
     std::vector<std::string> columns{column};
-    if (std::ranges::count(table.unique_constraints, columns, &PlannedConstraint::columns) > 0)
+    if (std::ranges::contains(table.unique_constraints, columns, &PlannedConstraint::columns))
       return columns;
     if (table.unique_constraints.empty()) return {};
     for (const std::string& further : table.unique_constraints.front().columns) {

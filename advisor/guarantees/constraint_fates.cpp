@@ -44,8 +44,8 @@ UniqueFate unique_fate(std::span<const PlannedTable> tables, const PlannedTable&
       (has(table.shard_key) && std::ranges::all_of(table.further_key_columns, has)))
     return UniqueFate::kept;
   // A NULL reference determines nothing, but conflicts under NULLS NOT DISTINCT.
-  const bool nulls_conflict = constraint.clauses.find("NOT DISTINCT") != std::string::npos ||
-                              constraint.clauses.find("not distinct") != std::string::npos;
+  const bool nulls_conflict =
+      constraint.clauses.contains("NOT DISTINCT") || constraint.clauses.contains("not distinct");
   const auto determines_key = [&](const PlannedForeignKey& key) {
     if (!std::ranges::all_of(key.columns, has)) return false;
     return supplies_shard_key(table, key) ||

@@ -130,7 +130,7 @@ class GuaranteeWorkBuilder {
              (is_plain ? constraint.columns[0] : "its value");
     }
     if (constraint.columns.size() == 1 &&
-        std::ranges::count(table.lookup_columns, constraint.columns[0]) > 0)
+        std::ranges::contains(table.lookup_columns, constraint.columns[0]))
       return fmt::format("make the plan's lookup index on {} unique", constraint.columns[0]);
     return "enforce it with a unique lookup index";
   }

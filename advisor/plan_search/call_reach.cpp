@@ -41,7 +41,7 @@ double single_shard_probability(const Schema& schema, const SchemaPlan& plan,
     }
   }
   const auto is_key_value = [&](std::size_t variable) {
-    return std::ranges::count(route.keys, variable, &CallKey::variable) > 0;
+    return std::ranges::contains(route.keys, variable, &CallKey::variable);
   };
   double all_local = 1;
   for (std::size_t k = 0; k < values.size(); ++k) {
@@ -77,9 +77,9 @@ CallShares expected_reach(const Schema& schema, const SchemaPlan& plan, const Sc
     const double quantile = (i + 0.5) / quantiles;
     bool scatters = false;
     for (std::size_t s = 0; s < call.steps.size(); ++s) {
-      scatters |= step_repeats_at_quantile(call.steps[s], quantile) > 0 &&
-                  std::ranges::count(route.steps[s].fragments, FragmentRoute::scatter,
-                                     &Fragment::route) > 0;
+      scatters |=
+          step_repeats_at_quantile(call.steps[s], quantile) > 0 &&
+          std::ranges::contains(route.steps[s].fragments, FragmentRoute::scatter, &Fragment::route);
     }
     if (scatters) {
       reach.scatter_gather += 1;

@@ -31,7 +31,7 @@ NeededGlobalIndexes::NeededGlobalIndexes(const Schema& schema, const PlanTarget&
   most_used.resize(std::min(most_used.size(), kMaxIndexedColumns));
   for (std::size_t t = 0; t < filters_.size(); ++t) {
     std::erase_if(filters_[t], [&](const Filter& filter) {
-      return std::ranges::count(most_used, std::pair{t, filter.indexed_column}) == 0;
+      return !std::ranges::contains(most_used, std::pair{t, filter.indexed_column});
     });
   }
 }
@@ -42,7 +42,7 @@ void NeededGlobalIndexes::add_to(std::size_t table, TableAssignment& placement) 
     const ColumnList columns{filter.indexed_column};
     if (has_column(filter.columns, placement.key_column) ||
         placement.indexes.size() == TableConfig::kMaxIndexes ||
-        std::ranges::count(placement.indexes, columns, &GlobalIndex::columns) > 0)
+        std::ranges::contains(placement.indexes, columns, &GlobalIndex::columns))
       continue;
     placement.indexes.push_back({.columns = columns, .number = placement.indexes.size()});
   }

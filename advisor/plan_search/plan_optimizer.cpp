@@ -178,7 +178,7 @@ void PlanOptimizer::add_dependent_tables(std::vector<std::size_t>& tables) {
 
 bool PlanOptimizer::try_change(Change change, double max_increase) {
   std::erase_if(change, [this](const auto& entry) { return plan_[entry.first] == entry.second; });
-  if (change.empty() || std::ranges::count(change, forced_table_, &Change::value_type::first) > 0) {
+  if (change.empty() || std::ranges::contains(change, forced_table_, &Change::value_type::first)) {
     return false;
   }
   const auto exchange = [&] {

@@ -53,7 +53,7 @@ SchemaPlan starting_plan(const PlanSpace& space, std::size_t key, bool uses_main
     });
     if (family[t] || main_family[t]) {
       plan[t] = family[t] ? *family[t] : *main_family[t];
-    } else if (std::ranges::count(placements, TableRole::reference, &TableAssignment::role) > 0) {
+    } else if (std::ranges::contains(placements, TableRole::reference, &TableAssignment::role)) {
       plan[t].role = TableRole::reference;
     } else if (other_key != placements.end()) {
       plan[t] = *other_key;
@@ -214,9 +214,9 @@ std::string plan_candidate_name(const PlanSpace& space, const PlanCandidate& can
 std::vector<NamedPlan> search_schema_plans(const Schema& schema, const PlanTarget& target) {
   std::vector<NamedPlan> plans;
   const auto add = [&](const std::string& name, const SchemaPlan& plan) {
-    if (std::ranges::count(plans, plan, &NamedPlan::plan) > 0) return;
+    if (std::ranges::contains(plans, plan, &NamedPlan::plan)) return;
     std::string unique = name;
-    for (int n = 2; std::ranges::count(plans, unique, &NamedPlan::name) > 0; ++n) {
+    for (int n = 2; std::ranges::contains(plans, unique, &NamedPlan::name); ++n) {
       unique = fmt::format("{}, variant {}", name, n);
     }
     plans.push_back({std::move(unique), plan});

@@ -334,8 +334,7 @@ bool PlanSpace::has_valid_key(const SchemaPlan& plan, std::size_t table) const {
   }
   return plan[owner].role == TableRole::distributed &&
          (schema_.fixed_tables()[table] ||
-          std::ranges::count(schema_.tables()[table].domains, schema_.key_domain(plan, owner)) ==
-              0);
+          !std::ranges::contains(schema_.tables()[table].domains, schema_.key_domain(plan, owner)));
 }
 
 bool PlanSpace::allows(const SchemaPlan& plan) const {

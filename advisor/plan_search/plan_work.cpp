@@ -101,7 +101,7 @@ class WorkListBuilder {
   }
   void list_statement(const SchemaStep& step, WorkItem& item) const {
     const auto& all = schema_.config().statements;
-    if (std::ranges::count(item.statements, all.names[step.statement], &ListedStatement::name) == 0)
+    if (!std::ranges::contains(item.statements, all.names[step.statement], &ListedStatement::name))
       item.statements.push_back({all.names[step.statement], all.items[step.statement].sql});
   }
   static std::string names_of(const std::vector<ListedStatement>& statements) {

@@ -33,8 +33,8 @@ std::map<std::size_t, std::size_t> number_plan_families(const Schema& schema,
 }
 
 bool has_column_named(const SchemaTableConfig& table, const std::string& name) {
-  return std::ranges::count(table.columns.names, name) > 0 ||
-         std::ranges::count(table.other_columns.names, name) > 0;
+  return std::ranges::contains(table.columns.names, name) ||
+         std::ranges::contains(table.other_columns.names, name);
 }
 
 /// A column that is yet to be added has the name of its source, prefixed by the source's table
@@ -74,7 +74,7 @@ PlannedConstraint describe_unique_constraint(const UniqueConstraintConfig& confi
     result.elements = defined->elements;
     result.clauses = defined->clauses;
     for (const std::string& column : config.columns) {
-      if (std::ranges::count(defined->columns, column) == 0)
+      if (!std::ranges::contains(defined->columns, column))
         result.expression_columns.push_back(column);
     }
   }

@@ -13,7 +13,7 @@ namespace shardsim {
 inline constexpr std::size_t kMaxNamesInWorkItem = 5;
 
 inline void add_work_text_once(std::vector<std::string>& texts, std::string text) {
-  if (std::ranges::count(texts, text) == 0) texts.push_back(std::move(text));
+  if (!std::ranges::contains(texts, text)) texts.push_back(std::move(text));
 }
 
 /// "a", "a and b", "a, b, c, d, e and 7 more".

@@ -97,7 +97,7 @@ class AccessRowEstimator {
     for (const auto& [column, count] : fixed) {
       const double share = std::min(1.0, count / table.find_column(column)->distinct);
       const bool is_reference = table.foreign_key_with(column) != nullptr &&
-                                std::ranges::count(table.primary_key.columns, column) == 0;
+                                !std::ranges::contains(table.primary_key.columns, column);
       if (is_reference) finest_reference = std::min(finest_reference, share);
       if (!is_reference) rows *= share;
       max_values = std::max(max_values, count);

@@ -186,7 +186,7 @@ void Application::warn_of_tenancy() {
 }
 
 bool Application::has(Input::Kind kind) const {
-  return std::ranges::count(inputs_, kind, &Input::kind) > 0;
+  return std::ranges::contains(inputs_, kind, &Input::kind);
 }
 
 Application::ScriptContent Application::read_ddl(const Input& input) {

@@ -76,7 +76,7 @@ std::optional<Expression> Binder::find_column(std::span<const Relation> relation
                                               const std::string& alias, const std::string& name) {
   std::vector<std::size_t> candidates;
   for (const Relation& relation : relations) {
-    if (alias.empty() ? std::ranges::count(relation.merged, name) > 0 : relation.alias != alias)
+    if (alias.empty() ? std::ranges::contains(relation.merged, name) : relation.alias != alias)
       continue;
     const auto column = std::ranges::find(relation.columns, name, &NamedExpression::name);
     if (column != relation.columns.end()) return column->value;

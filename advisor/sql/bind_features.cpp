@@ -102,7 +102,7 @@ void Binder::note_window(const std::vector<Expression>& keys) {
   for (const Expression& key : keys) {
     if (!key.is_column() || !is_table(key.source)) continue;
     TableAccess& access = access_of(key.source);
-    if (is_first || std::ranges::count(access.window_keys, key.column) > 0)
+    if (is_first || std::ranges::contains(access.window_keys, key.column))
       common.emplace_back(&access, key.column);
   }
   for (TableAccess& access : result().accesses) access.window_keys.clear();

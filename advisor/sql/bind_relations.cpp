@@ -18,7 +18,7 @@ void add_policy_branches(Node condition, std::vector<Node>& branches) {
   if (condition["BoolExpr"]["boolop"].text() == "OR_EXPR") {
     for (const Node part : condition["BoolExpr"]["args"].items())
       add_policy_branches(part, branches);
-  } else if (condition.identity().find("\"ColumnRef\"") != std::string::npos) {
+  } else if (condition.identity().contains("\"ColumnRef\"")) {
     branches.push_back(condition);
   }
 }
@@ -87,7 +87,7 @@ void Binder::check_schema_is_clear(const std::string& table) const {
     return catalog_.tenant_schemas().contains(schema);
   };
   const bool is_of_tenants = std::ranges::count_if(schemas, is_tenant) > 1;
-  if (!is_of_tenants && std::ranges::count(schemas, "public") > 0) return;
+  if (!is_of_tenants && std::ranges::contains(schemas, "public")) return;
   throw Untranslatable{is_of_tenants ? Outcome::any_tenant : Outcome::not_understood,
                        fmt::format("{} schemas have a table {}, and the statement names none",
                                    schemas.size(), table)};
@@ -137,7 +137,7 @@ Binder::Relation Binder::use_table_or_view(Node range, Scope& scope, std::string
 void Binder::apply_policies(const Relation& relation, Scope& scope, std::string_view command) {
   const Table& table = table_of(relation.source);
   if (!table.has_row_security ||
-      std::ranges::count(tables_in_policy_, access_of(relation.source).table) > 0)
+      std::ranges::contains(tables_in_policy_, access_of(relation.source).table))
     return;
   std::vector<std::vector<Node>> disjunctions(1);  // the permissive policies, then each other one
   bool permits_all = false;

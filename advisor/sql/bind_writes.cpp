@@ -76,7 +76,7 @@ void Binder::bind_conflict(Node clause, std::size_t target, Scope& scope) {
     for (const std::string& column : columns_of_key(item["IndexElem"])) {
       if (!scope.relations[0].is_open && table.find_column(column) == nullptr)
         refuse(fmt::format("the column {} is not in the schema", column));
-      if (std::ranges::count(columns, column) == 0) columns.push_back(column);
+      if (!std::ranges::contains(columns, column)) columns.push_back(column);
     }
   }
   for (const UniqueKey* key : table.unique_keys()) {
@@ -100,7 +100,7 @@ void Binder::bind_assignments(Node targets, std::size_t target, Scope& scope) {
   for (const Node item : targets.items()) {
     const std::string name = column_name(item["ResTarget"]["name"].text());
     std::vector<std::string>& assigned = access_of(target).assigned;
-    if (std::ranges::count(assigned, name) == 0) assigned.push_back(name);
+    if (!std::ranges::contains(assigned, name)) assigned.push_back(name);
     // In SET (a, b) = (…), each column repeats the source.
     const Node shared = item["ResTarget"]["val"]["MultiAssignRef"];
     if (shared) {
@@ -112,7 +112,7 @@ void Binder::bind_assignments(Node targets, std::size_t target, Scope& scope) {
     const std::vector<std::string> reference = written["ColumnRef"]["fields"].names();
     if (value.is_same_column({Expression::Kind::column, target, name}) ||
         (reference == std::vector<std::string>{"excluded", name} &&
-         std::ranges::count(access_of(target).conflict, name) > 0)) {
+         std::ranges::contains(access_of(target).conflict, name))) {
       access_of(target).unchanged.push_back(name);
     } else if (value.is_value() && value.value.expression.empty()) {
       access_of(target).assigned_arguments.emplace_back(name, value.value.index);

@@ -167,7 +167,7 @@ void Binder::bind_outputs(Node targets, Scope& scope) {
     for (const Relation& from : scope.relations) {
       if (parts.size() > 1 && from.alias != parts[parts.size() - 2]) continue;
       for (const NamedExpression& column : from.columns) {
-        if (parts.size() > 1 || std::ranges::count(from.merged, column.name) == 0)
+        if (parts.size() > 1 || !std::ranges::contains(from.merged, column.name))
           query.outputs.push_back(column);
       }
       if (from.is_open || from.is_opaque) query.open_sources.push_back(from.source);

@@ -68,7 +68,7 @@ bool Table::is_unique(const std::string& column) const {
 
 const ForeignKey* Table::foreign_key_with(const std::string& column) const {
   const auto at = std::ranges::find_if(foreign_keys, [&](const ForeignKey& key) {
-    return std::ranges::count(key.columns, column) > 0;
+    return std::ranges::contains(key.columns, column);
   });
   return at == foreign_keys.end() ? nullptr : &*at;
 }
@@ -175,7 +175,7 @@ void Catalog::adopt_definitions_of_partition(std::size_t partition) {
   const Table& own = tables_[partition];
   Table& root = tables_[root_of(partition)];
   for (const UniqueKey* key : own.unique_keys()) {
-    if (std::ranges::count(root.unique_keys(), key->columns, &UniqueKey::columns) == 0)
+    if (!std::ranges::contains(root.unique_keys(), key->columns, &UniqueKey::columns))
       keep_definition(root, key->sql);
   }
   for (const ForeignKey& key : own.foreign_keys) {

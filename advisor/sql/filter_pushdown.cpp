@@ -313,7 +313,7 @@ class FilterPushdown {
             write.kind != TableAccess::Kind::update)
           continue;
         for (const Binding& binding : write.bindings) {
-          if (std::ranges::count(claim.bindings, binding.variable, &Binding::variable) > 0)
+          if (std::ranges::contains(claim.bindings, binding.variable, &Binding::variable))
             write.skips_locked = true;
         }
       }

@@ -150,8 +150,7 @@ class CatalogCompleter {
       const auto own = std::ranges::find(parent.bindings, column, &Binding::column);
       if (own == parent.bindings.end()) return {};
       const auto other = std::ranges::find(child.bindings, own->variable, &Binding::variable);
-      if (other == child.bindings.end() || std::ranges::count(columns, other->column) > 0)
-        return {};
+      if (other == child.bindings.end() || std::ranges::contains(columns, other->column)) return {};
       columns.push_back(other->column);
     }
     return columns;

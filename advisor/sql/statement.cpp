@@ -114,7 +114,7 @@ void Statement::note_approximations(const Catalog& catalog) {
       const auto is_supplied = [&](const ParameterUse& use) {
         return use.expression.empty() || use.is_of_session || table.is_identifier(binding.column);
       };
-      if (std::ranges::count(access.conflict, binding.column) > 0 &&
+      if (std::ranges::contains(access.conflict, binding.column) &&
           std::ranges::any_of(uses, is_supplied))
         ++supplied_conflict_columns;
       if (own.empty() || !std::ranges::all_of(own, is_list)) continue;

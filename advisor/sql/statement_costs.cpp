@@ -23,7 +23,7 @@ JsonValue json_microseconds(double us) {
 bool finds_row_by_unique_key(const AccessModel& access, const Catalog& catalog) {
   const auto is_bound = [&](const std::string& column) {
     return column == access.in ||
-           std::ranges::count(access.where, column, &VariablesByName::value_type::first) > 0;
+           std::ranges::contains(access.where, column, &VariablesByName::value_type::first);
   };
   return access.kind == TableAccess::Kind::insert ||
          std::ranges::any_of(

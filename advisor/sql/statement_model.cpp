@@ -30,7 +30,7 @@ class StatementModeler {
     estimate_access_rows(statement_, catalog_, model_);
     for (std::string& name : model_.variable_names) {
       const auto has_name = [&](const AccessModel& access) {
-        return std::ranges::count(access.where, name, &VariablesByName::value_type::second) > 0;
+        return std::ranges::contains(access.where, name, &VariablesByName::value_type::second);
       };
       if (std::ranges::none_of(model_.accesses, has_name)) name.clear();
     }

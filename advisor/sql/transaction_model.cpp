@@ -113,10 +113,10 @@ class TransactionModeler {
     }
     std::erase_if(keys, [&](const std::string& column) {
       const bool is_generated = access.kind == TableAccess::Kind::insert && table.is_unique(column);
-      const bool is_returned = std::ranges::count(access.returned, column) > 0 ||
-                               std::ranges::count(access.returned, "*") > 0;
+      const bool is_returned = std::ranges::contains(access.returned, column) ||
+                               std::ranges::contains(access.returned, "*");
       return (!is_generated && !is_returned) ||
-             std::ranges::count(access.bindings, column, &Binding::column) > 0;
+             std::ranges::contains(access.bindings, column, &Binding::column);
     });
     return keys;
   }

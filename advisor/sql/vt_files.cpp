@@ -131,7 +131,7 @@ class VtQuery {
   /// ON DUPLICATE KEY applies to any unique key whose columns the insert supplies.
   void find_conflict_target(TableAccess& access) const {
     const auto is_supplied = [&](const std::string& column) {
-      return std::ranges::count(access.bindings, column, &Binding::column) > 0;
+      return std::ranges::contains(access.bindings, column, &Binding::column);
     };
     for (const UniqueKey* key : catalog_.tables()[access.table].unique_keys()) {
       if (access.conflict.empty() && std::ranges::all_of(key->columns, is_supplied))

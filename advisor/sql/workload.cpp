@@ -44,7 +44,7 @@ bool is_likely_key(const Catalog& catalog, const ColumnName& column) {
   const std::string name = lower_case(column.second);
   return name.ends_with("id") || name.ends_with("key") || table.is_unique(column.second) ||
          table.foreign_key_with(column.second) != nullptr ||
-         std::ranges::count(table.primary_key.columns, column.second) > 0;
+         std::ranges::contains(table.primary_key.columns, column.second);
 }
 
 std::vector<std::size_t> choose_slots(const Statement& statement, const Catalog& catalog) {

@@ -54,7 +54,7 @@ void MaglevFill::describe(Fields& settings) {
 std::vector<std::uint32_t> present_backends(const MaglevFill& params) {
   std::vector<std::uint32_t> there;
   for (std::uint32_t b = 0; b < params.backends.size(); ++b) {
-    if (std::ranges::find(params.without, b) == params.without.end()) there.push_back(b);
+    if (!std::ranges::contains(params.without, b)) there.push_back(b);
   }
   return there;
 }

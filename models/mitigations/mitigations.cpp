@@ -139,7 +139,7 @@ std::optional<std::size_t> MitigationsConfig::shared_table(std::size_t first,
 
 bool MitigationsConfig::validate_table_name(Fields& settings, const std::string& pointer,
                                             const std::string& name) const {
-  if (name.empty() || std::ranges::count(tables_, name, &DeclaredTable::name) > 0) return true;
+  if (name.empty() || std::ranges::contains(tables_, name, &DeclaredTable::name)) return true;
   std::vector<std::string> names;
   for (const DeclaredTable& table : tables_) names.push_back(table.name);
   settings.objection(

@@ -199,7 +199,7 @@ std::uint32_t ProportionalSalts::choose_suffix(const Key& record, std::uint32_t 
     const std::uint32_t suffix = nth_suffix(salt * kCandidates + candidate);
     const ReplicaSet replicas = layout_.replicas_of(record, suffix);
     const std::pair load{max_salts_on(replicas), hot_share_of_busiest(replicas)};
-    if (load >= min_load || std::ranges::count(used_suffixes_, suffix) > 0) continue;
+    if (load >= min_load || std::ranges::contains(used_suffixes_, suffix)) continue;
     min_load = load;
     chosen = suffix;
   }

@@ -35,11 +35,11 @@ struct ScaledDecimal {
 ScaledDecimal shortest_decimal(double value) {
   std::array<char, 32> text{};
   const auto [end, error] =
-      std::to_chars(text.begin(), text.end(), value, std::chars_format::scientific);
+      std::to_chars(text.data(), text.data() + text.size(), value, std::chars_format::scientific);
   SHARDSIM_CHECK(error == std::errc{}, "a double has at most 24 characters");
   ScaledDecimal d;
   bool fraction = false;
-  const char* at = text.begin();
+  const char* at = text.data();
   for (; at != end && *at != 'e'; ++at) {
     if (*at == '.') {
       fraction = true;

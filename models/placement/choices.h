@@ -26,7 +26,7 @@ inline void draw_choices(const RandomStream& stream, std::uint64_t item,
       if (size == chosen.size()) return;
       const auto drawn = static_cast<std::uint32_t>(uniform_int_below(half, candidate_count));
       const auto taken = chosen.first(size);
-      if (distinct && std::ranges::find(taken, drawn) != taken.end()) continue;
+      if (distinct && std::ranges::contains(taken, drawn)) continue;
       chosen[size++] = drawn;
     }
   }

@@ -210,7 +210,7 @@ PreviousReplicas::PreviousReplicas(const Placement* previous, const std::vector<
     }
   }
   // Otherwise weights have changed, and the secondaries must follow them.
-  if (has_leaver || std::ranges::count(is_joining_, 1) > 0) previous_ = previous;
+  if (has_leaver || std::ranges::contains(is_joining_, 1)) previous_ = previous;
 }
 
 SpreadRule::Choice PreviousReplicas::keep(std::size_t partition,

@@ -53,7 +53,7 @@ ShardList read_shard_list(const std::string& path, const std::string& display_na
   // Prompts, warnings and the output of other tools may precede the lines that identify these
   // formats.
   for (TextLine line; parse_tool_output == nullptr && lines.next(line);) {
-    mentions_slots |= line.text().find("slots") != std::string_view::npos;
+    mentions_slots |= line.text().contains("slots");
     if (report == nullptr) report = find_tool_report(line.text());
     if (is_kafka_tools_line(line.text())) parse_tool_output = &parse_kafka_tools;
     if (is_cassandra_ring_line(line.text())) parse_tool_output = &parse_cassandra_ring;

@@ -133,7 +133,7 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& display_name) 
       const std::string leader = value_after_label(text, "Leader:");
       const Words in_sync = split_at_any_of(value_after_label(text, "Isr:"), ",");
       for (const std::string& id : split_at_any_of(value_after_label(text, "Replicas:"), ",")) {
-        if (text.find("Isr:") != text.npos && std::ranges::count(in_sync, id) == 0)
+        if (text.find("Isr:") != text.npos && !std::ranges::contains(in_sync, id))
           out_of_sync.insert(kafka_broker_name(id));
         parse_long_integer(id, "broker id", display_name, line.number);
         shard.add_replica(kafka_broker_name(id), id == leader);

@@ -120,7 +120,7 @@ bool is_redis_node_field(std::string_view word) {
   static constexpr auto kFields = std::to_array<std::string_view>(
       {"id", "port", "tls-port", "ip", "endpoint", "hostname", "role", "replication-offset",
        "health", "availability-zone"});
-  return std::ranges::find(kFields, word) != kFields.end();
+  return std::ranges::contains(kFields, word);
 }
 
 /// Adds the node that `fields` describe. A lone id is that of the shard, which Valkey 9 prints.
@@ -175,7 +175,7 @@ ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& displ
   }
   end_node();
   ShardList list = build_redis_list(shards, display_name);
-  if (std::ranges::count(words, "availability-zone", &ReplyWord::text) > 0)
+  if (std::ranges::contains(words, "availability-zone", &ReplyWord::text))
     list.unused_columns.emplace_back("availability-zone");
   return list;
 }
@@ -193,9 +193,9 @@ ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& displa
     if (!is_redis_cluster_nodes_line(line.text())) continue;
     const Words words = split_at_any_of(as_plain_text(line.text()), " \t\"");
     const Words flags = split_at_any_of(words[2], ",");
-    if (std::ranges::count(flags, "handshake") > 0) continue;  // not a member yet
+    if (std::ranges::contains(flags, "handshake")) continue;  // not a member yet
     RedisNode node{.name = words[1].substr(0, words[1].find_first_of("@,")),
-                   .is_master = std::ranges::count(flags, "master") > 0,
+                   .is_master = std::ranges::contains(flags, "master"),
                    .health = words[7] == "connected" ? "" : words[7]};
     for (const std::string& flag : flags) {
       if (flag.starts_with("fail")) node.health = flag;

@@ -167,7 +167,7 @@ void join_sizes_with_their_units(Words& fields) {
       std::to_array<std::string_view>({"B", "bytes", "kB", "KB", "MB", "GB", "TB", "KiB", "MiB",
                                        "GiB", "TiB", "kb", "mb", "gb", "tb"});
   for (std::size_t i = 1; i < fields.size(); ++i) {
-    if (std::ranges::count(kUnits, fields[i]) == 0 ||
+    if (!std::ranges::contains(kUnits, fields[i]) ||
         fields[i - 1].find_first_not_of("0123456789.,") != std::string::npos)
       continue;
     fields[i - 1] += " " + fields[i];
@@ -242,7 +242,7 @@ ParsedShardTable read_delimited_table(const std::string& path, const std::string
 /// Whether `text` equals one of `names` after split_into_words() has normalized it.
 bool matches_any_name(std::string_view text, Names names) {
   const std::string words = fmt::format("{}", fmt::join(split_into_words(text), " "));
-  return std::ranges::find(names, words) != names.end();
+  return std::ranges::contains(names, words);
 }
 
 /// Splits a list such as `[a, b]`, `a;b` or `{"x=1,y=2",x=3}` at `separators`, except within
@@ -293,8 +293,7 @@ class LocationColumns {
   }
 
   bool uses(std::size_t column) const {
-    return localities_ == column ||
-           std::ranges::find(levels_, std::optional{column}) != levels_.end();
+    return localities_ == column || std::ranges::contains(levels_, std::optional{column});
   }
 
   /// Passes the locations of `nodes` to `builder`. A field has one name per node, or one for all.
@@ -545,7 +544,7 @@ ShardList parse_shard_table(ParsedShardTable table, const std::string& display_n
                        matches_any_name(fields[*leader], {"y"})));
     if (non_voters) entry.non_voters = split_at_any_of(fields[*non_voters], "{}[], ");
     for (const std::string& one : nodes) {
-      if (std::ranges::count(entry.non_voters, one) > 0) continue;
+      if (std::ranges::contains(entry.non_voters, one)) continue;
       entry.add_replica(one, (is_primary_row && one == nodes.front()) ||
                                  (leader && !has_flags && one == fields[*leader]));
     }
@@ -561,8 +560,8 @@ ShardList parse_shard_table(ParsedShardTable table, const std::string& display_n
       role,       size,  port, colocation, colocation ? table_name : std::nullopt};
   std::vector<std::size_t> unused;
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
-    if (std::ranges::count(used, std::optional{i}) == 0 &&
-        std::ranges::count(load_columns, i) == 0 && !locations.uses(i))
+    if (!std::ranges::contains(used, std::optional{i}) && !std::ranges::contains(load_columns, i) &&
+        !locations.uses(i))
       unused.push_back(i);
   }
   report_unused_columns(table, unused, list);

@@ -105,7 +105,7 @@ CandidateChange shard_key_change(const TableConfig& config, const std::vector<st
                          "nearly all data has to move once"};
   std::vector<std::string> sort = config.sort_key;
   const auto is_repeated = [&](const std::string& name) {
-    return std::ranges::count(key, name) > 0 && config.columns.find(name)->kind != ColumnKind::time;
+    return std::ranges::contains(key, name) && config.columns.find(name)->kind != ColumnKind::time;
   };
   if (std::erase_if(sort, is_repeated) > 0) {
     change.settings.emplace_back("/table/sort_key", key_columns_as_json(sort));
@@ -276,7 +276,7 @@ std::vector<CandidateChange> shard_key_candidates(const TableConfig& config, con
                                                   const PlanTarget& target) {
   std::vector<CandidateChange> all;
   const auto add = [&](CandidateChange change) {
-    if (std::ranges::count(all, change.name, &CandidateChange::name) == 0) {
+    if (!std::ranges::contains(all, change.name, &CandidateChange::name)) {
       all.push_back(std::move(change));
     }
   };

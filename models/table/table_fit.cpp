@@ -23,8 +23,10 @@ const char* describe_distinct_value_source(const FileProfile& facts) {
 /// Values often identify people, so they appear only with --names; a replay needs their hashes.
 JsonValue fitted_value_distribution(const FileProfile::Column& column, const FitInput& input) {
   const double exponent = round_significant(column.exponent, 3);
-  if (column.hottest.empty())
-    return exponent > 0 ? json_object({{"zipf", json_number(exponent)}}) : json_string("uniform");
+  if (column.hottest.empty()) {
+    if (exponent > 0) return json_object({{"zipf", json_number(exponent)}});
+    return json_string("uniform");
+  }
   JsonValue values = json_list();
   for (const FileProfile::HotKey& value : column.hottest) {
     values.elements.push_back(json_object(
@@ -82,7 +84,7 @@ std::string describe_query_assumptions(const FileProfile::Query& query) {
 std::string synthetic_row_id_column_name(const FileProfile& facts) {
   if (!facts.operation.empty() || facts.weight.empty()) return "";
   std::string name = "row_id";
-  while (std::ranges::count(facts.columns, name) > 0) name += '_';
+  while (std::ranges::contains(facts.columns, name)) name += '_';
   return name;
 }
 

@@ -47,7 +47,7 @@ void VideoIndexes::append_index_writes(const Request& request, bool is_edit,
   const Catalogue::Tags tags = catalogue_.tags(request.key);
   for (const VideosBy by : VideoConfig::kOrders) {
     if (table_partitioned_by(by) == nullptr || by == config_.partition_by) continue;
-    if (std::ranges::find(kByTags, by) != kByTags.end()) {
+    if (std::ranges::contains(kByTags, by)) {
       for (std::uint32_t i = is_edit && tags.n > 0 ? tags.n - 1 : 0; i < tags.n; ++i) {
         index_writes.push_back({table_partitioned_by(by), tag_index_entry_key(by, video, tags[i]),
                                 VideoConfig::kEntry});

@@ -63,7 +63,7 @@ std::vector<std::string_view> parse_tags(std::string_view text, char separator) 
     const std::string_view field = text.substr(0, text.find(separator));
     text.remove_prefix(std::min(field.size() + 1, text.size()));
     const std::string_view tag = unquoted_tag(field);
-    if (!tag.empty() && std::ranges::find(all, tag) == all.end()) all.push_back(tag);
+    if (!tag.empty() && !std::ranges::contains(all, tag)) all.push_back(tag);
   }
   return all;
 }

@@ -1,17 +1,19 @@
 # Compiles `shardsim partition` and the six design problems to one WebAssembly module.
 # `report/build --laboratory` calls this. The toolchain is in cmake/packages.txt (laboratory).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(CMAKE_SYSTEM_NAME Generic)
 set(CMAKE_SYSTEM_PROCESSOR wasm32)
-set(CMAKE_CXX_COMPILER clang++-16)
-set(CMAKE_CXX_COMPILER_TARGET wasm32-wasi)
+set(CMAKE_CXX_COMPILER clang++-22)
+set(CMAKE_CXX_COMPILER_TARGET wasm32-wasi) # Debian's libraries have this name, not wasm32-wasip1
+set(CMAKE_CXX_FLAGS_INIT -Wno-deprecated)
 set(CMAKE_TRY_COMPILE_TARGET_TYPE STATIC_LIBRARY)
 project(laboratory LANGUAGES CXX)
 
 get_filename_component(root ../.. ABSOLUTE)
 include(${root}/cmake/ccache.cmake)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 include_directories(${root})
 include_directories(SYSTEM /usr/include/wasm32-wasi/c++/v1)
 add_compile_definitions(NDEBUG XXH_INLINE_ALL BOOST_NO_CXX98_FUNCTION_BASE BOOST_DISABLE_THREADS
@@ -33,7 +35,7 @@ add_executable(laboratory ${PROJECT_BINARY_DIR}/problem_files.cpp)
 set_target_properties(laboratory PROPERTIES SUFFIX .wasm)
 # A function of an omitted source becomes an import, which throws when it is called.
 # report/test/module.test.js lists those that may be missing.
-target_link_options(laboratory PRIVATE -mexec-model=reactor -L/usr/lib/llvm-16/lib/wasm32-wasi
+target_link_options(laboratory PRIVATE -mexec-model=reactor -L/usr/lib/llvm-22/lib/wasm32-wasi
                     -Wl,--strip-all,--compress-relocations,--import-undefined,--stack-first,-z,stack-size=4194304)
 
 # These need an operating system, read files, or serve neither the placements nor the problems.

@@ -30,9 +30,6 @@ template thousands_sep_result<char> thousands_sep_impl(locale_ref);
 template char decimal_point_impl(locale_ref);
 }  // namespace fmt::detail
 
-// The problems' configs are in no folder.
-std::string_view std::filesystem::path::__parent_path() const { return {}; }
-
 namespace shardsim {
 
 void broken_invariant(const char*, const char* meaning, std::source_location) { fail(meaning); }

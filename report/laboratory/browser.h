@@ -8,10 +8,12 @@
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
+#include <mutex>
 #include <string>
 
 // Lets <filesystem> declare its functions, although the library does not define them.
-#undef _LIBCPP_HAS_NO_FILESYSTEM_LIBRARY
+#undef _LIBCPP_HAS_FILESYSTEM
+#define _LIBCPP_HAS_FILESYSTEM 1
 
 // Random123 compiles for processors that it knows alone. What it does for this one is plain C.
 #define __riscv
@@ -31,17 +33,11 @@ struct mutex {
   void lock() {}
   void unlock() {}
 };
-struct unique_lock {
-  explicit unique_lock(mutex&) {}
-  void lock() {}
-  void unlock() {}
-};
-using scoped_lock = unique_lock;
-using lock_guard = unique_lock;
+using scoped_lock = lock_guard<mutex>;
 struct condition_variable {
   void notify_all() {}
   template <class Ready>
-  void wait(unique_lock&, const Ready&) {}
+  void wait(unique_lock<mutex>&, const Ready&) {}
 };
 
 }  // namespace std

@@ -63,7 +63,7 @@ struct EventConfig {
   std::optional<double> remove_percent{};
   bool crash_fullest{};  ///< crashes the node that stores the most, unless `crash` names nodes
   static constexpr std::string_view kAllCaches = "all";
-  bool flushes_all_caches() const { return std::ranges::count(flush_caches, kAllCaches) > 0; }
+  bool flushes_all_caches() const { return std::ranges::contains(flush_caches, kAllCaches); }
   /// The caches that the event crashes or flushes.
   const std::vector<std::string>& caches() const {
     return crash_caches.empty() ? flush_caches : crash_caches;

@@ -44,7 +44,7 @@ Time NetworkFaults::blocked_since(const NetworkEndpoint& from, const NetworkEndp
 }
 
 bool NetworkFaults::Loss::involves(const NetworkEndpoint& end) const {
-  return !end.client && std::ranges::find(nodes, end.node) != nodes.end();
+  return !end.client && std::ranges::contains(nodes, end.node);
 }
 
 Time NetworkFaults::lossy_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const {

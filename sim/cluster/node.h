@@ -153,7 +153,7 @@ class alignas(64) Node {
       process = awaiting;
       return node().admit_job(*this);
     }
-    // g++ 12 inlines only the smallest functions into a coroutine.
+    // g++ inlines only the smallest functions into a coroutine.
     [[gnu::always_inline]] Served await_resume() const {
       if (queued_ != Duration{0} || end_ != JobEnd::served || node().is_irregular_)
         node().report_job_end(*this);

@@ -10,7 +10,7 @@
 
 namespace shardsim {
 
-using JsonMembers = std::vector<std::pair<std::string, JsonValue>>;
+using JsonMembers = std::vector<JsonValue::Member>;
 
 /// An object of the members that are not null.
 JsonValue json_object(JsonMembers members);

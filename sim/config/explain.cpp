@@ -147,7 +147,7 @@ std::vector<FieldRow> list_all_settings(const Fields::Describe& describe) {
 std::vector<std::string> all_setting_pointers(const Fields::Describe& describe) {
   std::vector<std::string> pointers;
   for (FieldRow& r : list_all_settings(describe)) {
-    if (std::ranges::find(pointers, r.pointer) == pointers.end()) {
+    if (!std::ranges::contains(pointers, r.pointer)) {
       pointers.push_back(std::move(r.pointer));
     }
   }

@@ -12,16 +12,25 @@ namespace shardsim {
 
 enum class ValueSource : std::int8_t;
 
+/// A member of an object: its name and value. With clang, a std::pair cannot hold the aggregate
+/// that contains it.
+template <class Value>
+struct NamedValue {
+  std::string first;
+  Value second;
+};
+
 /// A JSON value with its source location (line or command-line option). Numbers are stored as text,
 /// so that nothing is rounded before the range check.
 struct JsonValue {
+  using Member = NamedValue<JsonValue>;
   enum class Kind : std::uint8_t { null, boolean, number, string, array, object };
   Kind kind{Kind::null};
   bool boolean{};
   /// The text of a string, or the digits of a number.
   std::string text{};
   /// The members of an object, in the order of the file.
-  std::vector<std::pair<std::string, JsonValue>> members{};
+  std::vector<Member> members{};
   std::vector<JsonValue> elements{};  ///< the elements of an array
   int line{};                         ///< 1-based source line; 0 if not from a file
   std::string origin{};   ///< the option that set the value, such as "--set"; empty if from a file

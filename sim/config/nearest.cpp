@@ -130,9 +130,7 @@ std::size_t edit_distance_to_name(std::string_view word, std::string_view name) 
   const std::size_t d = edit_distance(word, normalized);
   if (d <= max_suggestion_distance(word) || word.empty()) return d;
   const std::string words = "_" + normalized + "_";
-  return words.find("_" + std::string{word} + "_") == std::string::npos
-             ? d
-             : max_suggestion_distance(word);
+  return !words.contains("_" + std::string{word} + "_") ? d : max_suggestion_distance(word);
 }
 
 std::vector<std::string_view> path_segments(std::string_view pointer) {

@@ -372,7 +372,7 @@ class JsonSettingsReader final : public Fields {
       std::map<std::string, double, std::less<>> given;
       for (const auto& [key, value] : j->members) {
         const std::string at = fmt::format("{}/{}", setting_name, escape_pointer_segment(key));
-        if (std::ranges::find(allowed_names, key, &Option::name) == allowed_names.end()) {
+        if (!std::ranges::contains(allowed_names, key, &Option::name)) {
           report_error(
               at, value,
               unknown_option_message(key, allowed_names, json_pointer_of_field(setting_name)));
@@ -558,7 +558,7 @@ class JsonSettingsReader final : public Fields {
     return message;
   }
   bool is_declared_field(std::string_view name) const {
-    return std::ranges::find(described_, name) != described_.end();
+    return std::ranges::contains(described_, name);
   }
   std::string unknown_key_hint(const std::string& name,
                                const std::vector<InactiveSetting>& inactive) const {
@@ -662,8 +662,7 @@ class JsonSettingsReader final : public Fields {
     // In "arrivals": "5k/s" the string is a quantity, not the name of an alternative.
     const auto is_name = [&](const std::string& text) {
       const bool quantity = !text.empty() && text[0] >= '0' && text[0] <= '9';
-      return !quantity ||
-             std::ranges::find(alternatives, text, &Option::name) != alternatives.end();
+      return !quantity || std::ranges::contains(alternatives, text, &Option::name);
     };
     if (json_value != nullptr && json_value->is_string() &&
         is_name(json_value->text)) {  // the short form "placement": "ring"

@@ -44,7 +44,7 @@ std::span<const Renamed> removed_metrics() {
 
 std::string removed_path_hint(std::string_view pointer) {
   if (!pointer.starts_with('/')) return {};
-  if (std::ranges::count(kDroppedSettings, pointer) > 0)
+  if (std::ranges::contains(kDroppedSettings, pointer))
     return "; what it turned on now always applies";
   for (const std::span<const Renamed> names : {removed_settings(), removed_metrics()}) {
     const std::string successor = replace_deprecated_name(std::string{pointer}, names);

@@ -168,7 +168,7 @@ Json tagged_union_schema(const OutlineNode& setting) {
       const bool several = before.contains("anyOf") && !before.contains("description");
       Json& all =
           several ? before["anyOf"] : (before = any_of_schema(Json::array({before})))["anyOf"];
-      if (std::ranges::find(all, s) == all.end()) all.push_back(std::move(s));
+      if (!std::ranges::contains(all, s)) all.push_back(std::move(s));
     }
   }
   return any_of_schema(
@@ -279,7 +279,7 @@ Json schema_of_setting(const OutlineNode& setting) {
 /// may have these names as keys.
 void allow_custom_names_as_weight_keys(const std::vector<OutlineNode>& sections, Json& properties) {
   const auto has_named_objects = [](const OutlineNode& section) {
-    return std::ranges::count(section.children, Kind::named, &OutlineNode::kind) > 0;
+    return std::ranges::contains(section.children, Kind::named, &OutlineNode::kind);
   };
   if (std::ranges::none_of(sections, has_named_objects)) return;
   for (const OutlineNode& section : sections) {

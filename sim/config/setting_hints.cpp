@@ -93,7 +93,7 @@ std::string SettingHints::hint_for_unexpected_scalar(std::string_view pointer,
     const bool in_it = r.pointer.size() > here.size() && r.pointer.starts_with(here + "/");
     const std::string_view inner = in_it ? std::string_view{r.pointer}.substr(here.size() + 1) : "";
     const bool text = in_it && value.is_string() && r.type == "text";
-    if (text && inner.find('/') == std::string_view::npos) below.push_back(inner);
+    if (text && !inner.contains('/')) below.push_back(inner);
   }
   // Suggest a much longer sibling only if no child accepts the value: "keys": 1000 means the key
   // count, not "multi_keys".
@@ -131,7 +131,7 @@ void SettingHints::expand_shorthand_settings(JsonValue& config, std::string_view
                at->is_string() && !tags.empty()) {
       JsonValue word = *at;
       *at = JsonValue::of_object_at(*at);
-      at->members.emplace_back(tags.front(), std::move(word));
+      at->members.emplace_back(std::string{tags.front()}, std::move(word));
     }
   }
 }

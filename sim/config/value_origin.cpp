@@ -14,7 +14,7 @@ ValueOrigin own_origin_of(const JsonValue& value) {
 }
 
 void append_leaf_values(const JsonValue& value, const std::string& pointer,
-                        std::vector<std::pair<std::string, JsonValue>>& leaves) {
+                        std::vector<JsonValue::Member>& leaves) {
   if (value.members.empty()) leaves.emplace_back(pointer, value);
   for (const auto& [name, member] : value.members)
     append_leaf_values(member, pointer + "/" + escape_pointer_segment(name), leaves);
@@ -48,9 +48,8 @@ JsonValue with_value_source(JsonValue value, ValueSource source) {
   return value;
 }
 
-std::vector<std::pair<std::string, JsonValue>> leaf_values_at(const JsonValue& config,
-                                                              const std::string& pointer) {
-  std::vector<std::pair<std::string, JsonValue>> leaves;
+std::vector<JsonValue::Member> leaf_values_at(const JsonValue& config, const std::string& pointer) {
+  std::vector<JsonValue::Member> leaves;
   if (const JsonValue* value = value_at(config, pointer))
     append_leaf_values(*value, pointer, leaves);
   return leaves;

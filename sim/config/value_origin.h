@@ -52,7 +52,7 @@ void for_each_json_value(JsonValue& value, const auto& visit) {
 JsonValue with_value_source(JsonValue value, ValueSource source);
 
 /// The values at or below `pointer` that have no members, by their pointers. A list is one value.
-std::vector<std::pair<std::string, JsonValue>> leaf_values_at(const JsonValue& config,
-                                                              const std::string& pointer = {});
+std::vector<JsonValue::Member> leaf_values_at(const JsonValue& config,
+                                              const std::string& pointer = {});
 
 }  // namespace shardsim

@@ -37,8 +37,8 @@ using LargeVector = std::vector<T, LargeMemory<T>>;
 
 /// Starts to fetch the cache line of `address`, which need not be valid.
 ///
-/// The empty asm statement is necessary: g++ 12 regards a function that only prefetches as one
-/// without effect and removes its calls.
+/// Without the empty asm statement, a compiler may regard a function that only prefetches as one
+/// without effect, and remove its calls.
 inline void prefetch_line(const void* address) {
   __builtin_prefetch(address);
   asm volatile("");

@@ -64,8 +64,7 @@ struct Process {
 
 /// A coroutine that another one awaits: `const Bytes n = co_await copy(range);`. It starts when it
 /// is awaited. The task owns the frame, which holds the result, and co_await returns a reference to
-/// it: copy the result, or give the task a name. Do not use non-trivial aggregates as temporaries
-/// in an await expression, since g++ 12 destroys them twice.
+/// it: copy the result, or give the task a name.
 template <class T>
 class [[nodiscard("a task runs only when it is awaited")]] Task {
  public:
@@ -77,7 +76,7 @@ class [[nodiscard("a task runs only when it is awaited")]] Task {
     struct Final {
       bool await_ready() const noexcept { return false; }
       void await_suspend(std::coroutine_handle<promise_type> task) const noexcept {
-        // Resumes the waiter directly. Symmetric transfer overflows the stack with g++ 12 where it
+        // Resumes the waiter directly. Symmetric transfer overflows the stack with g++ where it
         // does not optimize.
         const auto next = task.promise().continuation;
         if (!next) return;

@@ -41,7 +41,8 @@ bool bounds_all_errors(const MeasuredBound& bound) {
 }
 
 FailedChecks failure_if(bool fails, const char* brief, const std::string& reason) {
-  return fails ? FailedChecks{{.brief = brief, .reason = reason}} : FailedChecks{};
+  if (!fails) return {};
+  return {{.brief = brief, .reason = reason}};
 }
 
 FailedChecks check_data_loss(const Measurement& seen, const Goal& /*goal*/) {
@@ -266,7 +267,7 @@ double Goal::allowed_error_rate() const {
 bool Goal::has_own_error_bound(std::string_view operation) const {
   const std::string metric =
       fmt::format("/metrics/ops/{}/latency_us/never_fraction", escape_pointer_segment(operation));
-  return std::ranges::count(slo, metric, &MeasuredBound::metric) > 0;
+  return std::ranges::contains(slo, metric, &MeasuredBound::metric);
 }
 
 std::string data_loss_text(const Measurement& seen) {

@@ -92,7 +92,7 @@ std::string expand_metric_shorthand(std::string pointer) {
   constexpr std::array<std::string_view, 8> kLatencies{"p50",  "p90",   "p95",  "p99",
                                                        "p999", "p9999", "mean", "max"};
   const auto is_in = [](const auto& words, const std::string& step) {
-    return std::ranges::find(words, step) != words.end();
+    return std::ranges::contains(words, step);
   };
   std::vector<std::string> steps = split_json_pointer(pointer);
   if (steps.size() < 2 || steps[0] != "metrics") return pointer;

@@ -66,7 +66,7 @@ void JsonSink::begin_json_member(std::string_view name) {
   text_ += '\n';
   text_.append(2 * levels_.size(), ' ');
   if (level.shape == Shape::list) return;
-  SHARDSIM_CHECK(std::ranges::find(level.keys, name) == level.keys.end(), "object keys are unique");
+  SHARDSIM_CHECK(!std::ranges::contains(level.keys, name), "object keys are unique");
   level.keys.emplace_back(name);
   text_ += json_string_text(name) + ": ";
 }

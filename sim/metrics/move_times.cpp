@@ -107,7 +107,7 @@ std::string move_limit_text(const TimedMove& move,
 }
 
 void add_move_cause(std::vector<std::string>& causes, const std::string& cause) {
-  if (!cause.empty() && std::ranges::count(causes, cause) == 0) causes.push_back(cause);
+  if (!cause.empty() && !std::ranges::contains(causes, cause)) causes.push_back(cause);
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ void suggest_plugin_options(std::vector<Problem>& errors, const JsonValue& confi
     if (error == errors.end() || choice.name.empty()) continue;
     const std::vector<std::string> known = strategy_names(choice.kind, registries);
     const bool misspelled = !did_you_mean(choice.name, known).empty();
-    if (std::ranges::count(known, choice.name) > 0 || (misspelled && !is_stored)) continue;
+    if (std::ranges::contains(known, choice.name) || (misspelled && !is_stored)) continue;
     (error->instead.empty() ? error->what : error->instead) +=
         fmt::format("{} plug-in needs {} {}=COMMAND", misspelled ? " A" : "; a",
                     cli_option_for_plugin_kind(choice.kind), choice.name);

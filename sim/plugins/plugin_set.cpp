@@ -32,7 +32,7 @@ bool is_executable_file(const std::filesystem::path& file) {
 
 /// Whether execvp() would find the program.
 bool can_execute_program(const std::string& program) {
-  if (program.find('/') != std::string::npos) return is_executable_file(program);
+  if (program.contains('/')) return is_executable_file(program);
   const char* path = std::getenv("PATH");
   std::istringstream folders{path == nullptr ? "/bin:/usr/bin" : path};
   for (std::string folder; std::getline(folders, folder, ':');) {
@@ -59,7 +59,7 @@ Plugin parse_plugin_option(PluginKind kind, const std::string& text, double time
     throw error(fmt::format("\"{}\" is not a valid name", name),
                 "use a letter followed by letters, digits, _ or -");
   }
-  if (std::ranges::count(strategy_names(kind, registries), name) > 0) {
+  if (std::ranges::contains(strategy_names(kind, registries), name)) {
     throw error(fmt::format("the name \"{}\" is taken", name), "choose another");
   }
   if (!can_execute_program(command[0])) {

@@ -122,13 +122,13 @@ ColumnNameMatch rank_name_for_role(std::string_view column_name, const ColumnRol
 bool has_id_suffix(std::string_view column_name) {
   const NameWords words = split_into_words(column_name);
   const std::span strong = std::span{kIdSuffixes}.first(kNoSuffix);
-  return !words.empty() && std::ranges::find(strong, words.back()) != strong.end();
+  return !words.empty() && std::ranges::contains(strong, words.back());
 }
 
 double bytes_per_unit_in_name(std::string_view column_name) {
   const NameWords words = split_name_keeping_units(column_name);
   for (const auto& [unit, bytes] : kByteUnits) {
-    if (std::ranges::find(words, unit) != words.end()) return bytes;
+    if (std::ranges::contains(words, unit)) return bytes;
   }
   return 0;
 }

@@ -87,8 +87,7 @@ bool starts_like_ini_file(std::vector<KeyListLine> sample) {
     return line.text.starts_with(';') || line.text.starts_with('#');
   });
   const auto setting = std::ranges::find_if_not(sample, is_section);
-  return setting != sample.begin() && setting != sample.end() &&
-         setting->text.find('=') != std::string::npos;
+  return setting != sample.begin() && setting != sample.end() && setting->text.contains('=');
 }
 
 /// The part of an edge that must pass for a key. Between spaces, it is the two users and all

@@ -41,7 +41,7 @@ std::optional<WeightedKeyList> try_key_weights(const std::vector<KeyListLine>& s
   for (const KeyListLine& line : sample) {
     if (layout.reason_to_skip(line.text, false) != nullptr) continue;
     // A single word is a key that lacks its weight.
-    const bool may_be_banner = seen++ == banner_lines && line.text.find(' ') != std::string::npos;
+    const bool may_be_banner = seen++ == banner_lines && line.text.contains(' ');
     std::string_view key;
     std::string_view weight;
     const bool is_split = layout.split(line.text, key, weight);

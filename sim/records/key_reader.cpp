@@ -50,7 +50,7 @@ bool is_total_row(std::span<const std::string_view> fields, double weight,
   // The margin allows for rounded weights.
   return weight >= 0.99 * weight_of_earlier_rows &&
          std::ranges::any_of(fields, [&](std::string_view field) {
-           return std::ranges::count(kLabels, trimmed_field(field)) > 0;
+           return std::ranges::contains(kLabels, trimmed_field(field));
          });
 }
 

@@ -306,7 +306,7 @@ bool is_missing_value(std::string_view field) {
   constexpr std::array<std::string_view, 14> kMarkers{"",     "-",    "NULL", "null",  "\\N",
                                                       "n/a",  "N/A",  "#N/A", "NaN",   "nan",
                                                       "None", "<NA>", "NaT",  "(null)"};
-  return std::ranges::find(kMarkers, field) != kMarkers.end();
+  return std::ranges::contains(kMarkers, field);
 }
 
 std::string field_excerpt(std::string_view field) {

@@ -125,9 +125,8 @@ std::ptrdiff_t count_titles_of_single_column(const RowSample& sample) {
     double number = 0;
     return try_parse_number_field(row.fields[0], number);
   };
-  const auto header = std::ranges::find_if(sample.rows, [](const RowSample::Row& row) {
-    return row.fields[0].find(' ') == std::string::npos;
-  });
+  const auto header = std::ranges::find_if(
+      sample.rows, [](const RowSample::Row& row) { return !row.fields[0].contains(' '); });
   if (sample.rows.end() - header < 2 || !std::all_of(header + 1, sample.rows.end(), is_number))
     return 0;
   const std::ptrdiff_t titles = header - sample.rows.begin();

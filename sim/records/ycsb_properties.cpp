@@ -44,9 +44,9 @@ bool is_ycsb_workload(LineReader& lines) {
   bool names_class = false;
   for (TextLine line; lines.next(line) && line.number <= kMaxLines;) {
     const std::optional<PropertyLine> property = split_property_line(line.text());
-    if (!property || std::ranges::count(kNames, property->name) == 0) continue;
+    if (!property || !std::ranges::contains(kNames, property->name)) continue;
     if (property->has_sign) found.emplace(property->name);
-    names_class |= property->value.find(".ycsb.") != std::string_view::npos;
+    names_class |= property->value.contains(".ycsb.");
   }
   lines.rewind();
   return names_class || found.size() > 1;

@@ -55,7 +55,7 @@ Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenar
 MeasuredBound bound_on(const std::string& metric, const MetricName& declared, std::string label,
                        bool is_upper, double limit) {
   const bool is_lag = declared.background == Background::lag;
-  const bool is_move = std::ranges::count(kTimedMoves, metric, &TimedMove::time) > 0;
+  const bool is_move = std::ranges::contains(kTimedMoves, metric, &TimedMove::time);
   return {.label = is_lag || is_move ? "the " + declared.heading : std::move(label),
           .metric = metric,
           .dimension = dimension_of(declared),

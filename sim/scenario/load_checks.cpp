@@ -279,7 +279,7 @@ Time end_of_slowdown(const Scenario& scenario, const EventConfig& slow_event, st
                      ? std::min(scenario.duration, slow_event.at + *slow_event.lasting)
                      : scenario.duration;
   for (const EventConfig& later : scenario.events) {
-    if (later.at >= slow_event.at && std::ranges::count(later.restore, node) > 0) {
+    if (later.at >= slow_event.at && std::ranges::contains(later.restore, node)) {
       end = std::min(end, later.at);
     }
   }

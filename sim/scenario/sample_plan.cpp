@@ -79,7 +79,7 @@ Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>
     for (const std::uint32_t node : *affected) {
       Duration restored = Duration::max();
       for (const EventConfig& e : all) {
-        if (e.at >= event.at && std::ranges::count(e.restore, node) > 0) {
+        if (e.at >= event.at && std::ranges::contains(e.restore, node)) {
           restored = std::min(restored, e.at);
         }
       }

@@ -81,8 +81,7 @@ Fields::Describe Scenario::all_settings(const Registries& registries) {
       for (Operation o : s->operations) {
         // Only operations of the first system, which is the default, have a share by default.
         if (s != registries.systems.front()) o.share = 0;
-        const bool known =
-            std::ranges::find(operations, o.name, &Operation::name) != operations.end();
+        const bool known = std::ranges::contains(operations, o.name, &Operation::name);
         if (!known) operations.push_back(o);
       }
     }

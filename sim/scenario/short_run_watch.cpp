@@ -20,7 +20,7 @@ constexpr double kMaxUsageWithoutInterval = 0.5;
 
 /// Other metrics, such as stale reads or the time of a move, need a full run.
 bool is_of_latency_or_errors(const MeasuredBound& bound) {
-  return bound.metric.find("/latency_us/") != std::string::npos;
+  return bound.metric.contains("/latency_us/");
 }
 
 bool holds_by_far(const ChallengeMetrics& run) {

@@ -245,7 +245,7 @@ int measure_all(int count, char** arguments) {
              "strategy", "nodes", "gone", "ns", "textbook", "ratio", "memory", "textbook",
              "resize ms", "ns", "textbook", "ratio");
   for (const Contender& c : kContenders) {
-    if (!names.empty() && std::ranges::find(names, c.name) == names.end()) continue;
+    if (!names.empty() && !std::ranges::contains(names, c.name)) continue;
     for (const std::uint32_t nodes : sizes) {
       if (nodes > c.max_nodes) continue;
       measure(c, nodes, 0, quick);

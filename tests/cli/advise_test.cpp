@@ -294,7 +294,7 @@ class Grid {
   ChangeSet named(const std::vector<std::string>& names) const {
     ChangeSet chosen;
     for (std::size_t r = 0; r < changes_.all().size(); ++r) {
-      if (std::ranges::find(names, changes_.all()[r].name) != names.end()) chosen.push_back(r);
+      if (std::ranges::contains(names, changes_.all()[r].name)) chosen.push_back(r);
     }
     return chosen;
   }

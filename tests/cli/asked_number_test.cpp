@@ -42,9 +42,7 @@ class AskedNumber : public testing::Test {
     for (std::string word; words >> word;) text += word + " ";
     return text;
   }
-  static bool has(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
-  }
+  static bool has(const std::string& text, const std::string& part) { return text.contains(part); }
   static bool lacks(const std::string& text, const std::string& part) { return !has(text, part); }
 
  private:

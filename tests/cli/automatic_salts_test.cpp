@@ -22,7 +22,7 @@ TEST(AutomaticSalts, WarnOfASaturatedRowLock) {
   const auto warns = [](const char* setting) {
     const Spoken run = say({"run", "c.json", "--set", setting, "--json"});
     EXPECT_EQ(run.status, 0) << run.err;
-    return run.out.find("a row lock limits this run") != std::string::npos;
+    return run.out.contains("a row lock limits this run");
   };
   EXPECT_TRUE(warns("seed=1"));
   EXPECT_FALSE(warns("workload.keys.count=10k"));

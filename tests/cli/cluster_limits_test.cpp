@@ -58,7 +58,7 @@ std::string printed_by(std::vector<std::string> command, const Overrides& set) {
 }
 
 testing::AssertionResult has_text(const std::string& printed, std::string_view part) {
-  if (printed.find(part) != std::string::npos) return testing::AssertionSuccess();
+  if (printed.contains(part)) return testing::AssertionSuccess();
   return testing::AssertionFailure() << '"' << part << "\" is missing from: " << printed;
 }
 

@@ -334,9 +334,7 @@ TEST_F(Commands, CheckResolvedShowsTheDefaultFailureDomain) {
   const std::string zones = "cluster.topology.zones=";
   const std::string racks = "cluster.topology.racks=";
   const std::string nodes = "cluster.nodes=10";
-  const auto holds = [](const std::string& text, const char* part) {
-    return text.find(part) != std::string::npos;
-  };
+  const auto holds = [](const std::string& text, const char* part) { return text.contains(part); };
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "3"}), "zone");
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "2"}), "zone");
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "1"}), "rack");
@@ -365,7 +363,7 @@ TEST_F(Commands, CheckCountsScanRowsInTheNetworkLoad) {
                           R"(workload.scan_length={"constant": 50})", "--set",
                           std::string{"workload.mix="} + mix, "--set", "expect=[]"});
     EXPECT_EQ(s.status, 0) << s.err;
-    return s.err.find("/cluster/network/bandwidth") != std::string::npos;
+    return s.err.contains("/cluster/network/bandwidth");
   };
   EXPECT_FALSE(warns(R"({"get": 1})"));
   EXPECT_TRUE(warns(R"({"scan": 1})"));

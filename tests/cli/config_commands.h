@@ -25,7 +25,7 @@ inline std::string unwrapped_lower_case(const std::string& text) {
 
 /// Whether a command printed this lower-case text, to either stream.
 inline testing::AssertionResult has_printed(const Spoken& said, const std::string& text) {
-  const bool found = unwrapped_lower_case(said.out + said.err).find(text) != std::string::npos;
+  const bool found = unwrapped_lower_case(said.out + said.err).contains(text);
   return testing::AssertionResult{found} << '"' << text << "\" in:\n" << said.out << said.err;
 }
 

@@ -123,7 +123,7 @@ TEST_P(Interrupt, InterruptedAdvisePrintsItsBestChangeSoFar) {
                                                        : std::string{};
   };
   // Improvements are flushed during the search, although stdout is not a terminal.
-  while (printed().find("\n  Tried read from a quorum only: ") == std::string::npos) {
+  while (!printed().contains("\n  Tried read from a quorum only: ")) {
     ASSERT_LT(std::chrono::steady_clock::now(), give_up) << printed();
     std::this_thread::sleep_for(std::chrono::milliseconds{5});
   }
@@ -160,8 +160,7 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
       ASSERT_TRUE(command.until_exists("results/long/001_20ms.json"));
       command.interrupted_by(signal);
     }
-    EXPECT_EQ(said_after_announcement().find("results/long.1/") != std::string::npos,
-              signal == SIGINT);
+    EXPECT_EQ(said_after_announcement().contains("results/long.1/"), signal == SIGINT);
     EXPECT_EQ(files_in("results/long"),
               (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json"}));
     const Spoken report = say({"report", "results/long.1", "--data", "data.json"});

@@ -46,7 +46,7 @@ class PlantedKeys : public testing::Test {
     EXPECT_EQ(s.status, 0) << s.err;
     return s.out;
   }
-  static bool has_key(const std::string& text) { return text.find("secret") != std::string::npos; }
+  static bool has_key(const std::string& text) { return text.contains("secret"); }
   static bool has_key_in_files() {
     for (const auto& entry : std::filesystem::recursive_directory_iterator{"out"}) {
       if (entry.is_regular_file() && has_key(read_entire_file(entry.path()))) return true;

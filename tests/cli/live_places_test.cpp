@@ -23,7 +23,7 @@ TEST(LivePlaces, ZoneOutageAppearsAsAGapInTheLiveNodeDisplay) {
   std::istringstream lines{said.err};
   for (std::string line; std::getline(lines, line);) {
     EXPECT_LE(display_width(line), 80u) << line;
-    if (line.find("; 100 down") == std::string::npos) continue;
+    if (!line.contains("; 100 down")) continue;
     EXPECT_NE(line.find("xxxxxxxx"), std::string::npos) << line;
     ++gaps;
   }

@@ -84,7 +84,7 @@ void expect_parts(const Spoken& said, std::initializer_list<const char*> parts,
                   bool present = true) {
   EXPECT_EQ(said.status, 0) << said.err;
   for (const char* part : parts) {
-    EXPECT_EQ(said.out.find(part) != std::string::npos, present) << part << "\n" << said.out;
+    EXPECT_EQ(said.out.contains(part), present) << part << "\n" << said.out;
   }
 }
 

@@ -283,8 +283,7 @@ class PrecedenceOfRandomSettings
 
   static bool names(const std::vector<Problem>& problems, const std::string& setting) {
     return std::ranges::any_of(problems, [&](const Problem& p) {
-      return p.text().find(setting) != std::string::npos ||
-             p.setting.ends_with(escape_pointer_segment(setting));
+      return p.text().contains(setting) || p.setting.ends_with(escape_pointer_segment(setting));
     });
   }
 

@@ -414,7 +414,7 @@ TEST(RankedRun, KeySweepWithoutReadsWarnsAlsoWhenQuiet) {
   const auto warns = [](const char* setting) {
     const Spoken run = say({"run", "c.json", "-q", "--set", setting});
     EXPECT_EQ(run.status, 0) << run.err;
-    return run.err.find("warning: /workload/mix: the workload has no reads") != std::string::npos;
+    return run.err.contains("warning: /workload/mix: the workload has no reads");
   };
   EXPECT_TRUE(warns("seed=1"));
   EXPECT_FALSE(warns("workload.mix.get=1"));
@@ -605,7 +605,7 @@ TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTab
     const std::regex value{R"((?:\(|\(p99 |against )([0-9][0-9.]*))"};
     for (std::sregex_iterator v{quiet.out.begin(), quiet.out.end(), value};
          v != std::sregex_iterator{}; ++v) {
-      EXPECT_TRUE(table.find("| " + v->str(1)) != std::string::npos ||
+      EXPECT_TRUE(table.contains("| " + v->str(1)) ||
                   is_mean_shown_as_upper_bound(v->str(1), table))
           << v->str(1);
     }

@@ -133,7 +133,7 @@ TEST_F(Report, QuestionWithANumberIsDroppedWhenTheCommandLineChangesTheSimulatio
       "cluster": { "nodes": 6 }, "workload": { "keys": { "count": 1000 } } })";
   for (const auto& [set, holds] : {std::pair{"duration=50ms", true}, {"cluster.nodes=9", false}}) {
     const Spoken s = say({"run", "c.json", "--set", set, "--out", "a.json"});
-    EXPECT_EQ(s.out.find("6 nodes enough") != std::string::npos, holds) << s.out;
+    EXPECT_EQ(s.out.contains("6 nodes enough"), holds) << s.out;
     EXPECT_EQ(error({"a.json"}, 0), "");
     EXPECT_EQ(shown()["sections"][0]["question"], holds ? "Are 6 nodes enough?" : "");
   }

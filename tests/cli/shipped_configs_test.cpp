@@ -65,8 +65,7 @@ std::vector<std::string> comparing() {
   std::vector<std::string> files = shipped();
   std::erase_if(files, [](const std::string& file) {
     return !has_comparisons(file) || !needs_own_sweep(file) ||
-           read_entire_file(file).find("\"lab\"") != std::string::npos ||
-           file.find("/configs/gallery/") != std::string::npos;
+           read_entire_file(file).contains("\"lab\"") || file.contains("/configs/gallery/");
   });
   return files;
 }

@@ -54,9 +54,7 @@ TEST_P(SixProblems, ShareTheirStoreClientsAndFaults) {
 TEST_P(SixProblems, DesignsPayForTheirCachesAndKeepTheSharedSettings) {
   const nlohmann::json problem = GetParam().json();
   for (const nlohmann::json& design : problem.at("designs")) {
-    const auto has = [&](const char* word) {
-      return design.dump().find(word) != std::string::npos;
-    };
+    const auto has = [&](const char* word) { return design.dump().contains(word); };
     EXPECT_EQ(has("front_cache") || has("coalescing"), has("caches")) << design;
     for (const char* shared : {"replica", "consistency", "rebalance", "timeout", "cluster"})
       EXPECT_FALSE(has(shared)) << design;

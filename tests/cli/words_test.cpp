@@ -89,7 +89,7 @@ std::set<std::string> all_column_titles() {
   for (const auto& file : std::filesystem::recursive_directory_iterator{source_path("sim/tools")}) {
     if (file.path().extension() != ".cpp") continue;
     const std::string text = read_entire_file(file.path());
-    if (text.find("DataTable") == std::string::npos) continue;
+    if (!text.contains("DataTable")) continue;
     for (std::sregex_iterator at{text.begin(), text.end(), column}, end; at != end; ++at) {
       titles.insert((*at)[1]);
     }

@@ -1,5 +1,5 @@
 # A program outside of the project: what a user of the installed library writes.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 find_package(shardsim 0.1 REQUIRED)

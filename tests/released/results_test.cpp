@@ -72,8 +72,7 @@ std::vector<std::string> lacking_columns(const std::string& before, const std::s
   };
   std::vector<std::string> lacking = columns(before);
   const std::vector<std::string> present = columns(now);
-  std::erase_if(lacking,
-                [&](const auto& c) { return std::ranges::find(present, c) != present.end(); });
+  std::erase_if(lacking, [&](const auto& c) { return std::ranges::contains(present, c); });
   return lacking;
 }
 
@@ -270,11 +269,11 @@ TEST_P(EarlierResults, ResultsOfEarlierReleasesCanBeRerun) {
   for (const char* file : {"store.json", "study.json"}) {
     const Spoken s = say({"run", file});
     EXPECT_EQ(s.status, 0) << file << s.err << s.out;
-    const bool same = s.out.find("the metrics are bit-identical") != std::string::npos;
+    const bool same = s.out.contains("the metrics are bit-identical");
     const std::string other =
         fmt::format("The earlier result is from model version {}, this one from version {}, which",
                     kUnnamedModelVersion, kModelVersion);
-    EXPECT_TRUE(same || s.out.find(other) != std::string::npos) << file << s.out;
+    EXPECT_TRUE(same || s.out.contains(other)) << file << s.out;
   }
 }
 

@@ -73,7 +73,7 @@ inline const std::map<std::string, std::vector<std::string>> kShortened{
 
 /// Whether an expectation in the config file compares two sweep points.
 inline bool has_comparisons(const std::string& file) {
-  return read_entire_file(file).find("\"than\"") != std::string::npos;
+  return read_entire_file(file).contains("\"than\"");
 }
 
 /// Whether the runs for the file's fingerprint can't decide its expectations: they are shortened,
@@ -81,8 +81,7 @@ inline bool has_comparisons(const std::string& file) {
 inline bool needs_own_sweep(const std::string& file) {
   const std::string text = read_entire_file(file);
   return kShortened.contains(std::filesystem::path{file}.stem().string()) ||
-         text.find("max_throughput") != std::string::npos ||
-         text.find("carried_per_s") != std::string::npos;
+         text.contains("max_throughput") || text.contains("carried_per_s");
 }
 
 /// Checks that the config's expectations pass, that its comparisons fail if the compared designs

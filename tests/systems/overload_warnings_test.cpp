@@ -33,7 +33,7 @@ class OverloadCase {
   std::string findings(std::string_view phrase, Problem::Kind kind = Problem::Kind::warning) const {
     std::string all;
     for (const Problem& p : scenario_warnings(scenario_)) {
-      if (p.kind == kind && p.text().find(phrase) != std::string::npos) all += p.text() + "\n";
+      if (p.kind == kind && p.text().contains(phrase)) all += p.text() + "\n";
     }
     return all;
   }

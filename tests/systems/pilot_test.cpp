@@ -82,7 +82,7 @@ Scenario read(const std::string& text) {
 
 bool warns_of_overload(const Scenario& e) {
   return std::ranges::any_of(scenario_warnings(e), [](const Problem& f) {
-    return f.kind == Problem::Kind::warning && f.what.find("would need") != std::string::npos;
+    return f.kind == Problem::Kind::warning && f.what.contains("would need");
   });
 }
 

@@ -81,7 +81,7 @@ TEST(TimeSeriesBatch, PresetsWhoseClientsBatchSaySoIfANodeFails) {
         events, batch_scenario(R"("duration": "100ms")"));
     const Spoken said = say({"run", "c.json", "-o", "r.json"});
     EXPECT_EQ(said.status, 0) << said.err;
-    return (said.out + said.err).find("understates") != std::string::npos;
+    return (said.out + said.err).contains("understates");
   };
   constexpr const char* kCrash = R"({ "at": "50ms", "crash": [3] })";
   EXPECT_TRUE(has_note(R"("preset": "mimir")", kCrash));

@@ -159,11 +159,9 @@ TEST(TimesOfSystems, EveryLatencyPercentileComesWithTheFractionThatNeverFinished
   for (const std::string& name : names) {
     const std::size_t last = name.rfind('/');
     const bool percentile =
-        name.find("_us/") != std::string::npos &&
+        name.contains("_us/") &&
         (name.ends_with("p50") || name.ends_with("p99") || name.ends_with("max"));
-    const auto is_in = [&](const std::string& other) {
-      return name.find(other) != std::string::npos;
-    };
+    const auto is_in = [&](const std::string& other) { return name.contains(other); };
     if (!percentile || std::ranges::any_of(others, is_in)) continue;
     EXPECT_TRUE(names.contains(name.substr(0, last) + "/never_fraction")) << name;
     ++percentiles;

@@ -288,8 +288,7 @@ void LogColumns::choose_system_model_for_log(FileLayout& layout) const {
     const ColumnPreview* const key = find_id_column(preview_, system.keys);
     const bool main_key = find_id_column(preview_, keys[0]) != nullptr;
     std::vector<std::string> subjects = split_into_words(system.subjects);
-    std::erase_if(subjects,
-                  [&](const std::string& s) { return std::ranges::count(words, s) == 0; });
+    std::erase_if(subjects, [&](const std::string& s) { return !std::ranges::contains(words, s); });
     // Any log has events, and any measure is a value.
     const auto is_specific = [](const std::string& s) { return s != "event" && s != "value"; };
     const bool specific = std::ranges::any_of(subjects, is_specific);
@@ -319,7 +318,7 @@ void LogColumns::choose_system_model_for_log(FileLayout& layout) const {
       continue;
     }
     best_score = score;
-    if (key != nullptr && std::ranges::count(subjects, key->name) == 0)
+    if (key != nullptr && !std::ranges::contains(subjects, key->name))
       subjects.insert(subjects.begin(), key->name);
     layout.system = system.name;
     layout.system_reason =
@@ -334,7 +333,7 @@ void LogColumns::choose_request_key_column(const std::string& system_name) {
   std::vector<std::string> own_words = request_.key_words;
   std::erase_if(own_words, [&](const std::string& word) {
     return own != request_.systems.end() &&
-           std::ranges::count(split_into_words(own->keys), word) == 0;
+           !std::ranges::contains(split_into_words(own->keys), word);
   });
   std::optional<std::size_t> key;
   for (const std::vector<std::string>& words : {own_words, request_.key_words}) {

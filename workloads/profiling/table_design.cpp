@@ -85,7 +85,7 @@ class TableDesigner {
       facts_.queries.push_back(std::move(query));
     }
     const bool has_insert =
-        std::ranges::count(facts_.queries, OperationEffect::insert, &QueryFacts::effect) > 0;
+        std::ranges::contains(facts_.queries, OperationEffect::insert, &QueryFacts::effect);
     for (QueryFacts& query : facts_.queries) {
       if (query.effect != OperationEffect::unknown && !layout_.trace.columns.client.empty())
         continue;
@@ -204,7 +204,7 @@ class TableDesigner {
       const ColumnFacts& first = columns_[key[0]];
       // Among equals, the levels of a hierarchy, such as tenant and user, are the usual keys.
       const bool in_hierarchy = !first.within.empty() ||
-                                std::ranges::count(columns_, first.name, &ColumnFacts::within) > 0;
+                                std::ranges::contains(columns_, first.name, &ColumnFacts::within);
       return std::tuple{is_designated_key_column(key[0]), single_shard_request_share(key),
                         has_enough_values(key[0]),        in_hierarchy,
                         values_in_file_[key[0]],          values_in_file_[key.back()]};
@@ -224,7 +224,7 @@ class TableDesigner {
       for (const std::size_t i : key) names.push_back(columns_[i].name);
     }
     for (const std::size_t i : modeled_) {
-      const auto has_column = [&](const Key& key) { return std::ranges::count(key, i) > 0; };
+      const auto has_column = [&](const Key& key) { return std::ranges::contains(key, i); };
       if (has_enough_values(i) || std::ranges::any_of(singles, has_column)) continue;
       add_remark(i, fmt::format("under {} values per node", kMinKeyValuesPerNode));
     }
@@ -254,7 +254,7 @@ class TableDesigner {
     return layout_.uses[column].role == "key";
   }
   bool filters_on_column(const QueryFacts& query, std::size_t column) const {
-    return std::ranges::count(query.where, columns_[column].name) > 0;
+    return std::ranges::contains(query.where, columns_[column].name);
   }
   /// The share of the requests that are reads or updates and fix all columns of the key.
   double single_shard_request_share(const std::vector<std::size_t>& key) const {

@@ -149,7 +149,7 @@ FileProfile::Column TableProfiler::column_value_statistics(std::size_t column) c
   if (sample_.size() < rows_) {
     const double estimate =
         std::min(std::round(estimate_distinct_values(column)), static_cast<double>(rows_));
-    const bool rare = std::ranges::count(values, std::size_t{1}, &Value::rows) > 0;
+    const bool rare = std::ranges::contains(values, std::size_t{1}, &Value::rows);
     if (rare || estimate > 1.03 * facts.distinct)
       facts.distinct = std::max(facts.distinct, estimate);
   }

@@ -154,7 +154,7 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
         "key_scheme", "range partitioning already colocates adjacent keys (./placement/strategy)");
   }
   replication.may_default_to_regions =
-      !has_planner_plugins && std::ranges::count(built_in_placements(), &placement_strategy()) > 0;
+      !has_planner_plugins && std::ranges::contains(built_in_placements(), &placement_strategy());
   settings.object(
       "replication", "Replication factor, protocol and consistency.", [&](Fields& inner) {
         const ListedTopology* domains = listed_topology();

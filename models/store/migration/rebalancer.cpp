@@ -171,7 +171,7 @@ void Rebalancer::begin_migration(PlannedEpoch planned) {
   std::vector<SenderPart> parts = moved_parts(*table_.now.placement, *next_.placement, keys);
   for (const SenderPart& part : parts) {
     Flow* const flow = migration_flow_between(part.source, part.destination);
-    if (flow != nullptr && std::ranges::count(flow->replica_sets, part.holders) == 0)
+    if (flow != nullptr && !std::ranges::contains(flow->replica_sets, part.holders))
       flow->replica_sets.push_back(part.holders);
   }
   assign_chunks_to_senders(choose_senders(std::move(parts), *streams_));

@@ -230,7 +230,7 @@ void Versions::keep_versions_only_on(Index index, std::span<const NodeId> retain
   std::vector<Holder> kept;
   bool all = true;
   for_each_node_version(record, [&](NodeId node, Version version) {
-    if (std::ranges::find(retained_nodes, node) != retained_nodes.end()) {
+    if (std::ranges::contains(retained_nodes, node)) {
       kept.push_back({.version = version, .node = node});
     } else {
       all = false;

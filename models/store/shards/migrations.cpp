@@ -28,7 +28,7 @@ std::string membership_change_cause(std::size_t joined, std::size_t leaving, boo
 }
 
 bool lists_node(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::ranges::find(nodes, node) != nodes.end();
+  return std::ranges::contains(nodes, node);
 }
 
 }  // namespace
@@ -138,7 +138,7 @@ Membership Migrations::membership_after(const MemberChange& change) const {
     }
   }
   for (const NodeId node : joined) {
-    const bool there = std::ranges::find(next.members, node, &Member::node) != next.members.end();
+    const bool there = std::ranges::contains(next.members, node, &Member::node);
     // The node may have been declared dead or removed since its join was queued.
     const bool gone = replacements_.is_declared_dead(node) ||
                       cluster_.time_when_node_left(node) != kNever || lists_node(leavers_, node);

@@ -247,7 +247,7 @@ std::span<const Key> CallExecutor::row_keys(const ExpandedCall& call) {
 void CallExecutor::count_call(const PreparedCall& prepared, const CallState& state) {
   const std::span<const Key> keys = row_keys(state.call);
   const auto differ = [this](const Key& a, const Key& b) { return shard_of(a) != shard_of(b); };
-  if (std::ranges::count(state.call.reads, ShardRead::Kind::scatter, &ShardRead::kind) > 0 &&
+  if (std::ranges::contains(state.call.reads, ShardRead::Kind::scatter, &ShardRead::kind) &&
       positions_on_all_shards().size() > 1) {
     ++counts_.scatter_gather;
   } else if (std::ranges::adjacent_find(keys, differ) != keys.end()) {

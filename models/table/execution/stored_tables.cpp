@@ -72,7 +72,7 @@ std::size_t domain_of_large_values(const Schema& schema, const SchemaPlan& plan,
     const std::size_t d = schema.key_domain(plan, t);
     if (plan[t].through == kNoIndex && table.columns[plan[t].key_column].kind != ColumnKind::values)
       continue;
-    if (setting.key.empty() || std::ranges::count(named, d) > 0)
+    if (setting.key.empty() || std::ranges::contains(named, d))
       bytes[d] += table.bytes() * schema.domains()[d].top_share;
   }
   if (bytes.empty()) return kNoIndex;

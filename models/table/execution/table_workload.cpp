@@ -49,7 +49,7 @@ std::vector<Operation> operations_of_schema(const Schema& schema) {
     static constexpr std::string_view kNames =
         "other_______________________________________________________________";
     std::string_view name = kNames.substr(0, 5);
-    while (std::ranges::count(operations.begin(), operations.end() - 1, name, &Option::name) > 0) {
+    while (std::ranges::contains(operations.begin(), operations.end() - 1, name, &Option::name)) {
       name = kNames.substr(0, name.size() + 1);
     }
     operations.back().name = name;

@@ -254,8 +254,8 @@ class StatementRouter {
     const SchemaAccess& access = step_.accesses[index];
     const std::size_t key = plan_[access.table].key_column;
     return key != kNoIndex &&
-           std::ranges::count(access.config->correlated_on,
-                              schema_.tables()[access.table].column_name(key)) > 0;
+           std::ranges::contains(access.config->correlated_on,
+                                 schema_.tables()[access.table].column_name(key));
   }
   bool is_better(const Fragment& a, const Fragment& b) const {
     const auto rank = [this](const Fragment& f) {

@@ -50,7 +50,7 @@ class StatementFeatureFinder {
     return role_of(a) == TableRole::distributed && !config_of(a).insert;
   }
   void add(Feature feature, std::size_t a, std::size_t b = kNoIndex) {
-    if (std::ranges::count(found_, feature, &FeatureUse::feature) == 0)
+    if (!std::ranges::contains(found_, feature, &FeatureUse::feature))
       found_.push_back({feature, a, b});
   }
 
@@ -125,7 +125,7 @@ class StatementFeatureFinder {
     const TableAssignment& placement = placement_of(a);
     const SchemaTable& table = schema_.tables()[step_.accesses[a].table];
     const auto lists = [&](const std::vector<std::string>& names, std::size_t column) {
-      return column != kNoIndex && std::ranges::count(names, table.column_name(column)) > 0;
+      return column != kNoIndex && std::ranges::contains(names, table.column_name(column));
     };
     const auto changes = [&](std::size_t column) {
       return lists(config.set, column) && !lists(config.set_unchanged, column);
@@ -140,7 +140,7 @@ class StatementFeatureFinder {
     }
     if (!config.conflict.empty() && !lists(config.conflict, placement.key_column)) {
       const bool is_key_unique =
-          std::ranges::count(table.unique_keys, ColumnList{placement.key_column}) > 0;
+          std::ranges::contains(table.unique_keys, ColumnList{placement.key_column});
       add(is_key_unique ? Feature::conflict_target_lost : Feature::conflict_target_without_key, a);
     }
     const auto is_grouped = [&](std::size_t column) { return lists(config.grouped_by, column); };
@@ -155,7 +155,7 @@ class StatementFeatureFinder {
       const std::size_t key = placement_of(b).key_column;
       if (!reads_shards(b) || fragments_[b] != fragments_[a] || key == kNoIndex) continue;
       const SchemaTable& table = schema_.tables()[step_.accesses[b].table];
-      if (std::ranges::count(config_of(b).window_keys, table.column_name(key)) > 0) return true;
+      if (std::ranges::contains(config_of(b).window_keys, table.column_name(key))) return true;
     }
     return false;
   }

@@ -109,7 +109,7 @@ void estimate_rows(const Schema& schema, const std::vector<SchemaVariable>& vari
   while (step.join_order.size() < step.accesses.size()) {
     std::size_t next = kNoIndex;
     for (std::size_t a = 0; a < step.accesses.size(); ++a) {
-      if (std::ranges::count(step.join_order, a) > 0) continue;
+      if (std::ranges::contains(step.join_order, a)) continue;
       step.accesses[a].estimate = estimate_access(schema, step.accesses[a], known);
       if (next == kNoIndex || rank(a) < rank(next)) next = a;
     }

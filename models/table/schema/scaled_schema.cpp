@@ -19,7 +19,7 @@ constexpr std::uint64_t kMaxCategoryValues = 100;
 bool is_named_like_tenant_or_id(std::string name) {
   name = lower_case(name);
   return name == "id" || name.ends_with("_id") || name.ends_with("uuid") || name.ends_with("key") ||
-         name.find("tenant") != std::string::npos;
+         name.contains("tenant");
 }
 
 /// A lookup table is small, refers to no table, and is never written. Unlike a table of tenants,

@@ -52,7 +52,7 @@ ColumnList SchemaResolver::find_columns(std::size_t table, const std::vector<std
     const std::string at =
         config_.is_single_table ? fmt::format("{}/{}", path, columns.size()) : path;
     const std::size_t column = find_column(table, name, at);
-    if (column != kNoIndex && std::ranges::count(columns, column) > 0) {
+    if (column != kNoIndex && std::ranges::contains(columns, column)) {
       object(at, fmt::format(R"("{}" is listed twice)", name));
     }
     columns.push_back(column);
@@ -79,7 +79,7 @@ void SchemaResolver::check_counts() {
   for (const auto& [path, names] : {std::pair{"tables", &config_.tables.names},
                                     std::pair{"statements", &config_.statements.names},
                                     std::pair{"transactions", &config_.transactions.names}}) {
-    if (std::ranges::count(*names, "") > 0) object(path, "a name is empty");
+    if (std::ranges::contains(*names, "")) object(path, "a name is empty");
   }
 }
 

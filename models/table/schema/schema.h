@@ -19,7 +19,7 @@ inline constexpr std::size_t kNoIndex = SIZE_MAX;
 using ColumnList = std::vector<std::size_t>;
 
 inline bool has_column(const ColumnList& list, std::size_t column) {
-  return std::ranges::find(list, column) != list.end();
+  return std::ranges::contains(list, column);
 }
 inline bool has_columns(const ColumnList& list, const ColumnList& columns) {
   return std::ranges::all_of(columns, [&](std::size_t c) { return has_column(list, c); });

@@ -125,8 +125,8 @@ void SchemaResolver::check_renamed_parameters(const StepConfig& step, std::size_
   for (std::size_t i = 0; i < step.parameters.size(); ++i) {
     const std::string& name = step.parameters.names[i];
     const auto has_name = [&](const AccessConfig& access) {
-      return std::ranges::count(access.where.items, name, &VariableConfig::variable) > 0 ||
-             std::ranges::count(access.returns.items, name, &VariableConfig::variable) > 0;
+      return std::ranges::contains(access.where.items, name, &VariableConfig::variable) ||
+             std::ranges::contains(access.returns.items, name, &VariableConfig::variable);
     };
     if (!is_parameter_name(name) ||
         std::ranges::none_of(config_.statements.items[statement].tables, has_name)) {
@@ -175,7 +175,7 @@ void SchemaResolver::resolve_remote_parameters(const TransactionConfig& config,
     if (own == variables.end() || usual == variables.end()) {
       object(path_below(path, name), fmt::format(R"(no step has a shared parameter "{}")",
                                                  own == variables.end() ? name : remote.of));
-    } else if (std::ranges::count(config.remote.names, remote.of) > 0) {
+    } else if (std::ranges::contains(config.remote.names, remote.of)) {
       object(path_below(path, name),
              fmt::format(R"("{}" is remote itself; name a parameter that is not)", remote.of));
     } else {

@@ -66,7 +66,7 @@ void SchemaResolver::resolve_unique_keys(std::size_t table, const std::string& p
   }
   for (std::size_t c = 0; c < config.columns.size(); ++c) {
     const ColumnList key{c};
-    if (config.columns.items[c].values.has_unique_values() && std::ranges::count(keys, key) == 0)
+    if (config.columns.items[c].values.has_unique_values() && !std::ranges::contains(keys, key))
       keys.push_back(key);
   }
 }

@@ -164,7 +164,7 @@ void StatementConfig::describe(Fields& settings) {
                    "filters on a primary or foreign key of the tenant's family.");
   }
   for (const std::string& name : features) {
-    if (std::ranges::count(kSqlFeatureNames, name) > 0) continue;
+    if (std::ranges::contains(kSqlFeatureNames, name)) continue;
     settings.objection("features", fmt::format(R"(there is no feature "{}"; one of {})", name,
                                                fmt::join(kSqlFeatureNames, ", ")));
   }
@@ -172,7 +172,7 @@ void StatementConfig::describe(Fields& settings) {
 }
 
 bool StatementConfig::has_feature(SqlFeature feature) const {
-  return std::ranges::count(features, kSqlFeatureNames.at(static_cast<std::size_t>(feature))) > 0;
+  return std::ranges::contains(features, kSqlFeatureNames.at(static_cast<std::size_t>(feature)));
 }
 
 }  // namespace shardsim

@@ -115,7 +115,7 @@ void QueryConfig::check_filters(const NamedSettings<ColumnConfig>& columns,
       if (is_wrong) problems.objection(field, fmt::format("\"{}\" {}", name, what));
     };
     const bool is_time = column.kind == ColumnKind::time;
-    const bool is_fixed = std::ranges::count(where, name) > 0;
+    const bool is_fixed = std::ranges::contains(where, name);
     const std::size_t others = in.count(name) + range.count(name);
     const char* const other = in.contains(name) ? "in" : "range";
     refuse(is_time && is_fixed, "where",
@@ -126,7 +126,7 @@ void QueryConfig::check_filters(const NamedSettings<ColumnConfig>& columns,
     refuse(in.contains(name) && column.distinct > 0 &&
                in.at(name) > static_cast<double>(column.distinct),
            "in", fmt::format("has only {} values; shorten the list", column.distinct));
-    refuse(is_time && std::ranges::count(group_by, name) > 0, "group_by",
+    refuse(is_time && std::ranges::contains(group_by, name), "group_by",
            "differs in every row; group by a period such as "
            R"("day": { "kind": "growing", "distinct": 30 })");
     refuse(insert && rows > 1 && is_fixed && column.has_unique_values(), "where",
@@ -190,7 +190,7 @@ void TableConfig::check(Objections& problems) const {
       problems.objection(setting,
                          fmt::format("there are {} {}; 1 to {}", names.size(), setting, max));
     }
-    if (std::ranges::count(names, "") > 0) problems.objection(setting, "a name is empty");
+    if (std::ranges::contains(names, "")) problems.objection(setting, "a name is empty");
   };
   check_names("columns", columns.names, kMaxColumns);
   check_names("queries", queries.names, kMaxQueries);

@@ -168,7 +168,7 @@ class ConfigChangeSearch {
     std::vector<ChangeSet> batch;
     for (const auto& [predicted, set] : predictions) {
       if (predicted > cutoff || batch.size() == kCombinationsPerBatch) break;
-      if (std::ranges::find(batch, set) == batch.end()) batch.push_back(set);
+      if (!std::ranges::contains(batch, set)) batch.push_back(set);
     }
     return batch;
   }
@@ -223,7 +223,7 @@ bool is_better_at_no_higher_cost(const RemedyTrial& a, const RemedyTrial& b) {
     // Costs within 2% count as equal. The small constant covers costs that are both 0.
     return !(a.cost.*what > 1.02 * b.cost.*what + 1e-4);
   };
-  const auto also_in_b = [&](auto& price) { return std::ranges::count(b.prices, price) > 0; };
+  const auto also_in_b = [&](auto& price) { return std::ranges::contains(b.prices, price); };
   return a.broken_limits.empty() && !a.loses_more_data &&
          a.used.value < (1 - kMinChangeGain) * b.used.value && no_more(&RemedyCost::node_hours) &&
          no_more(&RemedyCost::messages) && no_more(&RemedyCost::bytes) &&

@@ -144,7 +144,7 @@ TrialList trials_to_show(const Advice& advice) {
   for (const bool replicated : {true, false}) {
     for (const RemedyTrial& t : advice.trials) {
       const bool fits = replicated ? t.seeds > 1 : t.used.value < unchanged->used.value;
-      const bool is_new = &t != unchanged && std::ranges::count(top, &t) == 0;
+      const bool is_new = &t != unchanged && !std::ranges::contains(top, &t);
       if (fits && is_new && !t.loses_more_data && top.size() < kMaxTop) top.push_back(&t);
     }
   }
@@ -184,7 +184,7 @@ Document lossy_changes_document(const Advice& advice) {
 /// ranked by another metric, or by an estimate.
 std::string verdict_beyond_goal(const Advice& advice) {
   const Ranking& ranking = advice.assessment->ranking;
-  const bool is_shown = std::ranges::count(advice.objective, ranking.metric, slo_metric) > 0 &&
+  const bool is_shown = std::ranges::contains(advice.objective, ranking.metric, slo_metric) &&
                         !is_unconfirmed(ranking.points[ranking.best], ranking.metric);
   if (advice.goal == AdviceGoal::slo || is_shown || !ranking.groups[0].contest.rival ||
       ranking.groups[0].identical)

@@ -43,7 +43,7 @@ std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
       const JsonValue* plan = value_at(config.points[i].config, kPlanSetting);
       if (setting == kPlanSetting && plan != nullptr) json = compact_json_text(*plan);
     }
-    const bool is_new = std::ranges::count(all, changed, &CandidateChange::settings) == 0;
+    const bool is_new = !std::ranges::contains(all, changed, &CandidateChange::settings);
     if (is_new && !changed.empty()) all.push_back({name, changed});
   }
   // In a large sweep, the points that differ in several settings are left to the combinations.
@@ -191,7 +191,7 @@ std::optional<ConfigFile> CandidateChanges::config_with_changes(const ChangeSet&
   }
   try {
     ConfigFile config = config_from_text(compact_json_text(config_), file_, overrides, registries_);
-    if (std::ranges::count(config.without_effect, kOrigin, &Problem::place) > 0) return {};
+    if (std::ranges::contains(config.without_effect, kOrigin, &Problem::place)) return {};
     return config;
   } catch (const UsageError& e) {
     if (error != nullptr) *error = reason_of_first_problem(e.problems());

@@ -107,7 +107,7 @@ std::vector<std::string> TrialCriteria::named_metrics() const {
 void TrialCriteria::complete_run(const std::string& name, const ConfigFile& trial,
                                  std::uint32_t seed, const RunOptions& options, RunRecord& run) {
   if (trial.points[0].has_controller || trial.points[0].closed_loop) return;
-  const bool is_bounded = std::ranges::count(advice_.objective, kMaxThroughput, slo_metric) > 0;
+  const bool is_bounded = std::ranges::contains(advice_.objective, kMaxThroughput, slo_metric);
   const bool ranks = ranking_.rank_by.empty() || column_metric(ranking_.rank_by) == kMaxThroughput;
   // A search for max throughput costs several runs. Unless the goal bounds it, it only orders the
   // changes that meet the goal, for which the first seeds of the final comparison suffice.

@@ -28,10 +28,10 @@ std::vector<ConfigWarning> warnings_for_search(const ConfigFile& config,
     std::vector<ConfigWarning> warnings =
         config_warnings(config, estimates, PilotGoal::detect_saturation);
     std::erase_if(warnings, [&](const ConfigWarning& w) {
-      const bool is_sized_away = std::ranges::count(searched, "/cluster/nodes") > 0 &&
+      const bool is_sized_away = std::ranges::contains(searched, "/cluster/nodes") &&
                                  w.predicts == Problem::Prediction::lack_of_space;
       return is_sized_away || w.predicts == Problem::Prediction::lasting_overload ||
-             std::ranges::count(searched, w.setting) > 0;
+             std::ranges::contains(searched, w.setting);
     });
     return warnings;
   } catch (const UsageError&) {  // a search does not make the configured run, and checks its own

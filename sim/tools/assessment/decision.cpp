@@ -122,7 +122,7 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
   if (std::string caveat = hidden_overload_caveat(ranking, names); !caveat.empty())
     decision.caveats.push_back(std::move(caveat));
   if (std::ranges::any_of(kTimedMoves, [&](const TimedMove& move) {
-        return std::ranges::count(decision.metrics, move.time) > 0;
+        return std::ranges::contains(decision.metrics, move.time);
       }))
     decision.caveats.push_back(move_times_note(ranking, false));
   if (!options.without_tables)

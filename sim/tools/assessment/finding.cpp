@@ -202,7 +202,7 @@ class FindingWriter {
     // "at most 0.9" would read as a bound.
     if (axis_->title == "most")
       return fmt::format("{} {} {}", preposition, dotted_setting_name(axis_->setting), values);
-    const bool is_zipf = axis_->setting.find("/zipf") != std::string::npos;
+    const bool is_zipf = axis_->setting.contains("/zipf");
     return is_size ? fmt::format("{} {} {}", preposition, values, axis_->title)
                    : fmt::format("{} {} {}", preposition, is_zipf ? "Zipf" : axis_->title, values);
   }

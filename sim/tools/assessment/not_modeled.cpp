@@ -65,8 +65,8 @@ void add_traits_of_keys(const ReadReport& report, RunTraits& run) {
     run.has_sort_key |= v.pointer.ends_with("/sort_key") && v.value != "[]";
     run.has_global_index |= v.pointer.starts_with("/table/indexes/") &&
                             v.pointer.ends_with("/kind") && value_text(v.value) != "local";
-    run.has_local_index |= v.pointer.find("/indexes/") != std::string::npos &&
-                           v.pointer.ends_with("/kind") && value_text(v.value) == "local";
+    run.has_local_index |= v.pointer.contains("/indexes/") && v.pointer.ends_with("/kind") &&
+                           value_text(v.value) == "local";
     if (v.pointer != "/table/shard_key" && v.pointer != "/table/sort_key") continue;
     const JsonValue key = parse_json(v.value, v.pointer);
     if (v.pointer == "/table/shard_key") key_columns = key.elements.size();
@@ -117,7 +117,7 @@ std::vector<AppliedOmission> omissions_of(const ConfigFile& config) {
     const RunTraits run = traits_of_run(read, point.config);
     for (std::size_t i = 0; i < all.size(); ++i) {
       const ProductOmission& omission = product_omissions()[i];
-      if (std::ranges::count(omission.product_names(), name) > 0 &&
+      if (std::ranges::contains(omission.product_names(), name) &&
           (!is_generic || omission.is_of_server) && omission.when.holds(run))
         append_unique(all[i].products, std::string{name});
     }

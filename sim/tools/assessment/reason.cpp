@@ -59,8 +59,7 @@ std::string joined_clauses(const std::string& first, const char* separator,
 
 /// "with X, statement". A name with commas needs a stronger separator.
 std::string statement_about(const std::string& design, const std::string& statement) {
-  return fmt::format("with {}{} {}", design, design.find(',') == std::string::npos ? ',' : ':',
-                     statement);
+  return fmt::format("with {}{} {}", design, !design.contains(',') ? ',' : ':', statement);
 }
 
 std::string format_as_factor(double ratio) {
@@ -88,8 +87,7 @@ class LossExplainer {
 
   std::string explain(const std::string& metric) const {
     const bool fails_more = loser_.mean(kErrorRate) > winner_.mean(kErrorRate) + kUsualFailures;
-    if (is_error_rate(metric) || metric.find("/failed/") != std::string::npos ||
-        (metric == kGoodput && fails_more))
+    if (is_error_rate(metric) || metric.contains("/failed/") || (metric == kGoodput && fails_more))
       return explain_errors();
     if (metric == kMaxThroughput && loser_.runs[0]->throughput && winner_.runs[0]->throughput)
       return explain_max_throughput();
@@ -99,12 +97,12 @@ class LossExplainer {
     if (metric == kMeanCpuOfAllNodes || metric == kMeanUtilization)
       return cause_of_extra_work(ResourceKind::cpu);
     if (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean"))
-      return metric.find("/storage/") == std::string::npos ? cause_of_imbalance() : "";
+      return !metric.contains("/storage/") ? cause_of_imbalance() : "";
     if (metric == kDemandImbalance) return cause_of_imbalance();
     if (metric == kDataMoved) return explain_data_moved();
     const std::size_t latency = metric.find("/latency_us/");
     if (latency == std::string::npos) return {};
-    return explain_latency(metric.substr(0, latency), metric.find("/p99") != std::string::npos);
+    return explain_latency(metric.substr(0, latency), metric.contains("/p99"));
   }
 
  private:
@@ -203,7 +201,7 @@ class LossExplainer {
           share > 0 ? fmt::format(" ({} of the requests)", format_request_share(share)) : "",
           shards >= otherwise + 1
               ? ", which " +
-                    describe_fan_out(shards, otherwise, std::ranges::count(writes_, name) > 0)
+                    describe_fan_out(shards, otherwise, std::ranges::contains(writes_, name))
               : "");
     }
     return cause;
@@ -353,7 +351,7 @@ class LossExplainer {
 /// The column of a design's shard key, if it is swept and has only one; otherwise "partition".
 std::string partition_noun(const DesignNames& names, std::size_t design) {
   for (const DesignFactor& f : names.factors()) {
-    if (f.setting == "/table/shard_key" && f.phrases[design].find(' ') == std::string::npos &&
+    if (f.setting == "/table/shard_key" && !f.phrases[design].contains(' ') &&
         !f.phrases[design].empty())
       return f.phrases[design];
   }
@@ -367,7 +365,7 @@ std::string reason_for_ranking(const Ranking& ranking, const RankedGroup& group,
                                std::optional<std::size_t> rival) {
   const Contest& contest = group.comparison_that_decided_winner();
   if (contest.leaders.empty() || group.identical || group.sizes_only) return {};
-  const auto is_behind = [&](std::size_t d) { return std::ranges::count(contest.leaders, d) == 0; };
+  const auto is_behind = [&](std::size_t d) { return !std::ranges::contains(contest.leaders, d); };
   const auto behind = std::ranges::find_if(group.order, is_behind);
   if (behind == group.order.end()) return {};
   const std::size_t winner = contest.leaders[0];
@@ -419,7 +417,7 @@ std::string fan_out_trade_off(const Ranking& ranking, const RankedGroup& group,
     const std::string name = operation_display_name(operation);
     text = statement_about(
         names.noun_in(group, winner),
-        name + " " + describe_fan_out(shards, fewest, std::ranges::count(writes, name) > 0));
+        name + " " + describe_fan_out(shards, fewest, std::ranges::contains(writes, name)));
   }
   return text;
 }
@@ -439,10 +437,10 @@ std::vector<std::string> reason_metrics(std::span<const std::string> operations,
     all.push_back(
         fmt::format("/metrics/requests/latency_parts_us/slowest_1_percent/{}", part.first));
     all.push_back(fmt::format("/metrics/requests/latency_parts_us/all/{}", part.first));
-    if (ranked_metric.find("/latency_us/") == std::string::npos) continue;
+    if (!ranked_metric.contains("/latency_us/")) continue;
     all.push_back(fmt::format(
         "/metrics/{}/latency_parts_us/{}/{}", operation.empty() ? "requests" : "ops/" + operation,
-        ranked_metric.find("/p99") == std::string::npos ? "all" : "slowest_1_percent", part.first));
+        !ranked_metric.contains("/p99") ? "all" : "slowest_1_percent", part.first));
   }
   return all;
 }

@@ -36,7 +36,7 @@ std::vector<ConfigWarning> warnings_after_runs(const ConfigFile& config,
         return p.setting == own.setting && p.what == own.what;
       };
       if (std::ranges::none_of(warnings, is_same) &&
-          std::ranges::count(config.first->accept, own.setting, to_json_pointer) == 0)
+          !std::ranges::contains(config.first->accept, own.setting, to_json_pointer))
         warnings.push_back({own, run.point});
     }
   }

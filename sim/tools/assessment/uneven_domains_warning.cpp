@@ -50,7 +50,7 @@ std::optional<Problem> uneven_domains_warning(const ConfigFile& config,
                                               std::span<const RunRecord> runs) {
   constexpr std::size_t kMaxSizes = 3;
   constexpr const char* kTopology = "/cluster/topology";
-  if (std::ranges::count(config.first->accept, kTopology, to_json_pointer) > 0) return {};
+  if (std::ranges::contains(config.first->accept, kTopology, to_json_pointer)) return {};
   std::vector<const MetricValues*> first_runs;
   std::set<Selection> seen;
   for (const RunRecord& run : runs) {

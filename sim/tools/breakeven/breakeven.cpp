@@ -155,7 +155,7 @@ Estimate gap_between_designs(const Ranking& ranking, const RankedGroup& group, s
   const Estimate gap = relative_metric_gap(ranking, group.contest.metric, a, b);
 
   const auto ties_in_p99 = [&](std::size_t d) {
-    return group.undecided_by_p99 && std::ranges::count(group.undecided_by_p99->leaders, d) > 0;
+    return group.undecided_by_p99 && std::ranges::contains(group.undecided_by_p99->leaders, d);
   };
   if (ranking.flags[a] == ranking.flags[b] && ties_in_p99(a) == ties_in_p99(b)) return gap;
   const double sign =
@@ -204,8 +204,8 @@ class CrossoverSearch {
   }
 
   Selection without_varied_settings(Selection values) const {
-    std::erase_if(
-        values, [&](const auto& v) { return std::ranges::count(varied_settings(), v.first) > 0; });
+    std::erase_if(values,
+                  [&](const auto& v) { return std::ranges::contains(varied_settings(), v.first); });
     return without_challenge(values);
   }
 
@@ -257,7 +257,7 @@ class CrossoverSearch {
       criteria_.roles.declare(setting, SettingRole::workload);
     kept_metrics_ = assessed_metrics(first, criteria_);
     has_max_throughput_ = first.rank_by.empty() || column_metric(first.rank_by) == kMaxThroughput ||
-                          std::ranges::count(criteria_.objective, kMaxThroughput, slo_metric) > 0;
+                          std::ranges::contains(criteria_.objective, kMaxThroughput, slo_metric);
     if (!first.first->challenge.on) return;
     challenge_ = compact_json_text(JsonValue::of_string(first.first->challenge.name));
     if (has_max_throughput_)

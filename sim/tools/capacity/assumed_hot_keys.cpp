@@ -49,7 +49,7 @@ bool test_sizes_with_hot_keys(const ConfigFile& config, const ConfigFile& sized_
   const SearchGoal goal{.headroom = config.notes.headroom};
   found.hot_key_challenges = config.challenges;
   std::erase_if(found.hot_key_challenges, [&](const std::string& name) {
-    return std::ranges::count(sized_for.challenges, name) > 0;
+    return std::ranges::contains(sized_for.challenges, name);
   });
   bool fails = false;
   for (std::size_t d = 0; d < found.points.size(); ++d) {
@@ -63,7 +63,7 @@ bool test_sizes_with_hot_keys(const ConfigFile& config, const ConfigFile& sized_
                           sized.has_searched_caches ? static_cast<std::uint32_t>(sized.caches) : 0);
     for (std::size_t test = 0; test < design.challenges().size(); ++test) {
       const std::string& name = design.challenges()[test];
-      if (std::ranges::count(found.hot_key_challenges, name) > 0 &&
+      if (std::ranges::contains(found.hot_key_challenges, name) &&
           !goal.is_met_by(outcomes.at({test, static_cast<double>(sized.nodes)})))
         sized.failed_hot_keys.push_back(name);
     }

@@ -165,7 +165,7 @@ class CapacityWriter {
     std::vector<std::string> swept =
         config_.challenges.size() > 1 ? distinguishing_settings(designs) : config_.swept_settings();
     std::erase(swept, kChallengeName);
-    if (config_.challenges.size() <= 1 && std::ranges::count(swept, kPointName) > 0)
+    if (config_.challenges.size() <= 1 && std::ranges::contains(swept, kPointName))
       swept = {std::string{kPointName}};
     DataTable table;
     for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
@@ -266,7 +266,7 @@ class CapacityWriter {
     const BusiestPart bottleneck = throughput_bottleneck(best.metrics);
     const std::string not_nodes =
         options_.rate || bottleneck.setting.empty() ||
-                best.breaks_first.find(bottleneck.phrase()) == std::string::npos
+                !best.breaks_first.contains(bottleneck.phrase())
             ? ""
             : fmt::format("; more nodes do not help, see {}", bottleneck.setting);
     doc_.value("Limit",

@@ -53,7 +53,7 @@ Selection values_beside_design_name(const SustainedLoad& design, const Capacitie
   const std::vector<std::string> settings = distinguishing_settings(all);
   Selection values = design.values;
   std::erase_if(values, [&](const auto& v) {
-    return v.first == kPointName || std::ranges::count(settings, v.first) == 0;
+    return v.first == kPointName || !std::ranges::contains(settings, v.first);
   });
   return values;
 }

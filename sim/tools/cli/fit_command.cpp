@@ -143,7 +143,6 @@ int calibrate_config_from_measurements(const Session& session, const FitArgument
                          {"--cpu", "--growth", "--nodes", "--key", "--weight", "--order-id",
                           "--time-of-day", "--time-unit", "--whole", "--replay", "--names"},
                          "the calibration of one server from measurements");
-  // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
   CostChoices choices{.cores = arguments.measured.cores, .quiet = arguments.quiet};
   choices.config = checked_output_config_path(session, arguments);
   choices.outputs = session.outputs;

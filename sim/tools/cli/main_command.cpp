@@ -81,12 +81,12 @@ std::string describe_parse_error(const CLI::App& app, const std::vector<std::str
   for (const CLI::App* command : app.get_subcommands({})) names.push_back(command->get_name());
   if (arguments.empty()) return fmt::format("name a command; one of {}", fmt::join(names, ", "));
   const std::string& first = arguments.front();
-  const bool known = std::ranges::find(names, first) != names.end();
+  const bool known = std::ranges::contains(names, first);
   if (!known && !first.starts_with('-')) {
     const std::string hint = did_you_mean(first, names);
     const bool config = first.ends_with(".json") ||
-                        (hint.empty() && std::ranges::count(built_in_scenarios(), first,
-                                                            &BuiltInScenario::name) > 0);
+                        (hint.empty() && std::ranges::contains(built_in_scenarios(), first,
+                                                               &BuiltInScenario::name));
     return fmt::format("there is no command \"{}\"; one of {}{}", first, fmt::join(names, ", "),
                        config ? fmt::format("; did you mean \"shardsim run {}\"?", first) : hint);
   }
@@ -108,7 +108,7 @@ std::string describe_parse_error(const CLI::App& app, const std::vector<std::str
   }
   for (const std::string& a : arguments) {
     const std::string option = a.substr(0, a.find('='));
-    if (!a.starts_with("--") || std::ranges::find(options, option) != options.end()) continue;
+    if (!a.starts_with("--") || std::ranges::contains(options, option)) continue;
     const std::string successor = removed_option_hint(option);
     return fmt::format("there is no option {}{}", option,
                        successor.empty() ? did_you_mean(option, options) : successor);

@@ -37,7 +37,7 @@ constexpr auto kSelectionOptions = std::to_array<SelectionOption>({
 
 /// Reads --over, such as "/cluster/nodes=10,20", into a setting and its list of values, for the
 /// `grid` of the config's sweep. A comma within brackets or quotes does not end a value.
-std::pair<std::string, JsonValue> parse_swept_values(const std::string& option_text) {
+JsonValue::Member parse_swept_values(const std::string& option_text) {
   const std::size_t equals = option_text.find('=');
   if (equals == std::string::npos || equals == 0 || equals + 1 == option_text.size()) {
     throw UsageError(fmt::format(
@@ -105,7 +105,7 @@ void add_over_option(CLI::App& command, std::vector<std::string>& over) {
 void add_swept_values(const std::vector<std::string>& over, ConfigOverrides& overrides) {
   for (const std::string& option : over) {
     auto swept = parse_swept_values(option);
-    if (std::ranges::count(overrides.values, swept.first, &decltype(swept)::first) > 0) {
+    if (std::ranges::contains(overrides.values, swept.first, &decltype(swept)::first)) {
       throw UsageError(fmt::format(
           "--over {}: the setting is already swept; give all values in one list", option));
     }

@@ -31,8 +31,7 @@ JsonValue parse_string_option(const std::string& text, const char* option) {
   return {.kind = JsonValue::Kind::string, .text = text, .origin = option};
 }
 
-JsonValue json_object_from_option(const char* option_name,
-                                  std::vector<std::pair<std::string, JsonValue>> members) {
+JsonValue json_object_from_option(const char* option_name, std::vector<JsonValue::Member> members) {
   return {.kind = JsonValue::Kind::object, .members = std::move(members), .origin = option_name};
 }
 
@@ -256,7 +255,7 @@ ConfigOverrides config_overrides_from_arguments(const Registries& registries,
     if (!text) text = implied_option_value(option.setting, arguments);
     if (is_strategies) text = strategy_list_including_plugins(registries, text);
     if (!text) continue;
-    if (std::string_view{option.setting} == "salt" && text->find(',') != std::string::npos) {
+    if (std::string_view{option.setting} == "salt" && text->contains(',')) {
       o.values.emplace_back("/sweep/grid/" + escape_pointer_segment("/lab/salt"),
                             parse_list_option<parse_scalar_option>(*text, option.name));
       continue;

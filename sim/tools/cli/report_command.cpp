@@ -202,7 +202,7 @@ int write_report(const Session& session, const ReportArguments& arguments) {
     write_output(out, kind, latex_tables_of_report(report["sections"], arguments.choice),
                  session.outputs);
   } else if (page) {
-    const bool placements = data.json.find("\"placed\":") != std::string::npos;
+    const bool placements = data.json.contains("\"placed\":");
     write_output(out, kind, render_html_report(with_charts, placements), session.outputs);
   }
   if (page) print((latex ? "Table: " : "Report: ") + out);

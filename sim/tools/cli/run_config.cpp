@@ -68,7 +68,7 @@ void require_several_tables(const ConfigFile& config, std::string_view format) {
 
 void reject_max_throughput_under_challenges(const ConfigFile& config) {
   if (throughput_need_of(config) != ThroughputNeed::unavailable ||
-      std::ranges::count(config.requested_metrics(), kMaxThroughput) == 0)
+      !std::ranges::contains(config.requested_metrics(), kMaxThroughput))
     return;
   throw UsageError(
       fmt::format("{}: challenges run at the configured rate, and measure no max throughput; "

@@ -306,7 +306,7 @@ BreakevenOptions parse_setting_range_option(const std::string& option_text, std:
 /// Moves the ranges out of --over, and leaves its lists. Without a range, the first is taken as
 /// one.
 std::vector<std::string> take_setting_ranges(std::vector<std::string>& over) {
-  const auto is_list = [](const std::string& axis) { return axis.find(',') != std::string::npos; };
+  const auto is_list = [](const std::string& axis) { return axis.contains(','); };
   const auto tail = std::ranges::stable_partition(over, is_list);
   if (tail.empty()) return std::exchange(over, {});
   std::vector<std::string> ranges{tail.begin(), tail.end()};

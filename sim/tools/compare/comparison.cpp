@@ -219,7 +219,7 @@ class BaselineComparer {
       for (const auto& entry : p.runs.front()->metrics.numbers()) metrics.push_back(entry.first);
       for (const std::string& metric : limited_) append_unique(metrics, metric);
       for (const std::string& metric : metrics) {
-        const bool limited = std::ranges::find(limited_, metric) != limited_.end();
+        const bool limited = std::ranges::contains(limited_, metric);
         const bool added = (adds_imbalance && metric == kImbalance) ||
                            (adds_demand && (metric == kDemandImbalance || metric == kPeakDemand));
         if (!limited && !added && !is_compared_by_default(metric)) continue;
@@ -327,7 +327,7 @@ class BaselineComparer {
   void require_known_metric(const ChangeLimit& limit) const {
     std::vector<std::string> known{kMaxThroughput};
     for (const auto& entry : results_[0].runs[0].metrics.numbers()) known.push_back(entry.first);
-    if (std::ranges::count(known, limit.metric) > 0) return;
+    if (std::ranges::contains(known, limit.metric)) return;
     throw UsageError(fmt::format("--fail-if {}: the results have no {} in common{}", limit.text,
                                  dotted_name(limit.metric),
                                  did_you_mean_path(limit.metric, known)));
@@ -482,7 +482,7 @@ bool ChangeLimit::is_exceeded_by(const Change& change) const {
 }
 
 bool ComparedResult::fails() const {
-  return std::ranges::count(limits, LimitCheck::State::exceeded, &LimitCheck::state) > 0;
+  return std::ranges::contains(limits, LimitCheck::State::exceeded, &LimitCheck::state);
 }
 
 std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& paths,

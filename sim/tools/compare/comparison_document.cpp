@@ -62,7 +62,7 @@ std::string format_change_line(const Change& change, const ComparedResult& compa
   // Imbalances need different labels if several are compared.
   std::vector<std::string> metrics{change.metric};
   for (const char* imbalance : {kImbalance, kDemandImbalance}) {
-    if (std::ranges::count(compared.changes, imbalance, &Change::metric) > 0)
+    if (std::ranges::contains(compared.changes, imbalance, &Change::metric))
       append_unique(metrics, std::string{imbalance});
   }
   const std::string relative = relative_change_text(change);
@@ -246,7 +246,7 @@ Document result_vs_baseline_document(const ComparedResult& compared, bool is_onl
   };
   doc.append(metric_change_tables(changes, {"before", "after", "change"}, cells, is_only_result));
   if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
-  if (std::ranges::count(changes, kMaxThroughput, &Change::metric) > 0) {
+  if (std::ranges::contains(changes, kMaxThroughput, &Change::metric)) {
     doc.note(max_throughput_note(compared.before, compared.assessment_before.ranking));
     doc.note(max_throughput_note(compared.after, compared.assessment_after.ranking));
   }
@@ -305,11 +305,11 @@ Document caveats_of_results(const ComparedResult& compared) {
     for (const Document* own : {&before, &after}) {
       const std::vector<std::string> others = lines_of(own == &before ? after : before);
       for (const std::string& line : lines_of(*own)) {
-        const bool is_shared = std::ranges::count(others, line) > 0;
+        const bool is_shared = std::ranges::contains(others, line);
         if (is_shared && own == &after) continue;
         const std::string& path = own == &before ? compared.before : compared.after;
         add(fmt::format("[{}] {}", is_shared ? "both" : path, line),
-            std::ranges::count(own->summary_lines(), line) > 0);
+            std::ranges::contains(own->summary_lines(), line));
       }
     }
   };

@@ -22,7 +22,7 @@ void name_challenge_in_errors(std::vector<Problem>& errors, std::size_t first,
     const auto sets_it = [&](const auto& change) { return is_within(error.setting, change.first); };
     // An error that also occurs under normal load is not the challenge's.
     const bool is_own = selected.front().name == kNormalChallenge
-                            ? std::ranges::count(std::span{errors}.first(first), error) == 0
+                            ? !std::ranges::contains(std::span{errors}.first(first), error)
                             : std::ranges::any_of(challenge.changes, sets_it);
     if (!is_own) continue;
     error.instead += (error.instead.empty() ? "" : "; ") + how_to_leave_out(challenge.name);

@@ -25,7 +25,7 @@ std::vector<Expectation> slo_from_option_or_config(const std::vector<std::string
     const std::vector<std::string> steps = split_json_pointer(part.metric);
     if (steps.size() < 3 || steps[1] != "ops") continue;
     const std::string operation = unescape_pointer_segment(steps[2]);
-    if (std::ranges::count(names, operation) > 0) continue;
+    if (std::ranges::contains(names, operation)) continue;
     throw UsageError(fmt::format("{}: no request is a \"{}\"; one of {}{}", where, operation,
                                  fmt::join(names, ", "), did_you_mean(operation, names)));
   }

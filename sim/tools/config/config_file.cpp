@@ -37,7 +37,7 @@ bool refuses_any_of(const std::vector<std::string_view>& settings, const ReadSce
   try {
     return std::ranges::any_of(
         read.report.errors.empty() ? read.scenario.validation_errors() : read.report.errors,
-        [&](const Problem& p) { return std::ranges::count(settings, p.setting) > 0; });
+        [&](const Problem& p) { return std::ranges::contains(settings, p.setting); });
   } catch (const std::runtime_error&) {
     return false;  // an unreadable input file, which the caller's validation reports
   }

@@ -136,7 +136,7 @@ class ConfigReader {
   }
 
   void warn_once(const Problem& warning) {
-    if (std::ranges::count(config_.without_effect, warning) == 0)
+    if (!std::ranges::contains(config_.without_effect, warning))
       config_.without_effect.push_back(warning);
   }
 
@@ -149,7 +149,7 @@ class ConfigReader {
       const bool may_be_stored = is_stored() && !(config_.resolved && p.place.starts_with("--"));
       if (may_be_stored) p.kind = Problem::Kind::warning;
       std::vector<Problem>& list = may_be_stored ? config_.without_effect : errors_.list;
-      if (std::ranges::count(list, p.setting, &Problem::setting) == 0) list.push_back(std::move(p));
+      if (!std::ranges::contains(list, p.setting, &Problem::setting)) list.push_back(std::move(p));
     }
   }
 
@@ -168,8 +168,8 @@ class ConfigReader {
     std::ranges::copy(known_.top_names(), std::back_inserter(names));
     JsonValue top = JsonValue::of_object();
     for (auto& [name, value] : std::exchange(root.members, {})) {
-      if (name == "$schema" || std::ranges::count(names, name) > 0) {
-        (std::ranges::count(top_names, name) > 0 ? top : root).members.emplace_back(name, value);
+      if (name == "$schema" || std::ranges::contains(names, name)) {
+        (std::ranges::contains(top_names, name) ? top : root).members.emplace_back(name, value);
         continue;
       }
       std::string hint = did_you_mean(name, names);
@@ -235,7 +235,7 @@ class ConfigReader {
   void record_columns_of_left_out_designs() {
     const std::vector<std::string> swept = config_.swept_settings();
     for (const std::string& setting : fit_.settings_of_left_out_designs()) {
-      if (!unrecorded_.contains(setting) && std::ranges::count(swept, setting) == 0)
+      if (!unrecorded_.contains(setting) && !std::ranges::contains(swept, setting))
         resolution_->left_out_columns.push_back(setting);
     }
   }
@@ -497,8 +497,7 @@ class ConfigReader {
     const auto is_placement = [&](const auto& swept) { return is_within(swept.first, kPlacement); };
     if (scenario.study() != nullptr || std::ranges::none_of(selection, is_placement)) return;
     const auto [what, instead] = scenario.system_properties().placement_exemption;
-    if (what.empty() || std::ranges::count(config_.without_effect, what, &Problem::what) > 0)
-      return;
+    if (what.empty() || std::ranges::contains(config_.without_effect, what, &Problem::what)) return;
     config_.without_effect.push_back(
         {Problem::Kind::warning, kPlacement, std::string{what}, std::string{instead}});
   }
@@ -600,7 +599,7 @@ class ConfigReader {
                            fmt::format("{}: /show/{}", source_location(show.elements[i]), i));
     }
     // Naming max throughput makes a single run measure it.
-    if (std::ranges::count(config_.show, kMaxThroughput) > 0) return;
+    if (std::ranges::contains(config_.show, kMaxThroughput)) return;
     warn_unless_swept(show, "/show", "a single run has no table of points");
   }
 

@@ -38,7 +38,7 @@ struct DesignParts {
       mechanisms.emplace(section);
       return;
     }
-    if (std::ranges::count(traits.mechanism_values, value.text) > 0) {
+    if (std::ranges::contains(traits.mechanism_values, value.text)) {
       mechanisms.insert(setting);
     } else {
       others.insert(setting + "=" + compact_json_text(value));

@@ -145,7 +145,7 @@ class DesignExpander {
   }
 
   bool is_column(const std::string& setting) const {
-    return std::ranges::count(columns_, setting) > 0;
+    return std::ranges::contains(columns_, setting);
   }
 
   /// Writes a value that has no column of its own into the design's value that has one.
@@ -171,7 +171,7 @@ class DesignExpander {
         sweep_.last_columns.push_back(value.first);
       (is_recorded ? recorded_ : sweep_.unrecorded).insert(value.first);
     }
-    if (names_point) values.emplace(values.begin(), kPointName, design.name);
+    if (names_point) values.emplace(values.begin(), std::string{kPointName}, design.name);
     for (const auto& [setting, value] : own) {
       if (write_into_column(values, setting, value)) continue;
       replace_setting_value(values, setting, value);

@@ -29,7 +29,7 @@ bool is_path_of_input_file(const std::string& keys, const JsonValue& value) {
   if (!value.is_string() || value.text.empty() || value.text == "-") return false;
   if (keys.ends_with("/rate"))
     return !parse_rate_steps(value).value.value_or(RateSteps{}).file.empty();
-  const bool may_be_column = keys.find("/table/") != std::string::npos;
+  const bool may_be_column = keys.contains("/table/");
   return (keys.ends_with("/file") && !may_be_column) || keys.ends_with("/lab/key_file") ||
          keys.ends_with("/lab/shard_list");
 }

@@ -129,7 +129,7 @@ fs::path unpack_scenario_to_cache_folder(const EmbeddedFile& config) {
 }
 
 void unpack_data_files_for_rerun(std::string_view result_json_text) {
-  if (result_json_text.find(kUnpackedFolder) == std::string_view::npos) return;
+  if (!result_json_text.contains(kUnpackedFolder)) return;
   std::vector<EmbeddedFile> data;
   for (const EmbeddedFile& f : embedded_files()) {
     if (!f.path.starts_with("configs/")) data.push_back(f);

@@ -80,7 +80,7 @@ void warn_of_idle_nulls(const JsonValue& config, const JsonValue* base, const Kn
     if (!value.is_null() || value_at(*base, pointer) != nullptr) continue;
     const std::string section = pointer.substr(1, pointer.find('/', 1) - 1);
     std::string why = unknown_entry_text(*base, pointer);
-    if (std::ranges::count(names_of_fields<TopSettings>(), section) == 0 && !known.has(pointer))
+    if (!std::ranges::contains(names_of_fields<TopSettings>(), section) && !known.has(pointer))
       why = "there is no such setting" + known.hint(pointer);
     if (!why.empty())
       warnings.push_back(idle_null_warning(pointer, why, value_origin_text(value, file)));

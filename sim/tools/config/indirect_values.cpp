@@ -63,7 +63,7 @@ std::vector<IndirectValue> indirect_values(const ConfigFile& config,
                                  {kFollowerExponentTarget, "exponent"}};
   std::erase_if(all, [&](const IndirectValue& column) {
     return std::ranges::any_of(swept, [&](const std::string& setting) {
-      const bool is_count = std::ranges::count(kKeyCountShorthands, setting) > 0;
+      const bool is_count = std::ranges::contains(kKeyCountShorthands, setting);
       return settings_overlap(is_count ? kKeyCountTarget : setting, column.setting);
     });
   });
@@ -78,7 +78,7 @@ std::vector<IndirectValue> indirect_values(const ConfigFile& config,
   append_derived_quantities(config, points, all);
   std::erase_if(all, [&](const IndirectValue& column) {
     const std::string first = brief_count(column.values[0]);
-    return std::ranges::count(swept, column.setting) > 0 ||
+    return std::ranges::contains(swept, column.setting) ||
            std::ranges::all_of(column.values,
                                [&](double value) { return brief_count(value) == first; });
   });

@@ -35,7 +35,7 @@ std::optional<Problem> key_sweep_warning(const ConfigFile& config) {
            });
   };
   if (config.first->study() != nullptr || !config.answer.empty() ||
-      std::ranges::count(config.first->accept, kMixSetting, to_json_pointer) > 0 ||
+      std::ranges::contains(config.first->accept, kMixSetting, to_json_pointer) ||
       std::ranges::none_of(config.swept_settings(), varies_key)) {
     return {};
   }

@@ -85,7 +85,7 @@ bool KnownSettings::has(const std::string& pointer) const {
   return std::ranges::any_of(settings_, [&](const FieldRow& r) {
     const bool free_form = r.pointer == kConsistencySetting ||
                            r.pointer == kOperationRatesSetting || r.type.starts_with("shares") ||
-                           r.type.find("distribution") != std::string::npos;
+                           r.type.contains("distribution");
     return pointer_matches(r.pointer, pointer) || (free_form && is_within(pointer, r.pointer));
   });
 }

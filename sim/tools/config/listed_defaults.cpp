@@ -25,7 +25,7 @@ std::vector<Problem> errors_of_point(const ReadScenario& read) {
 std::optional<std::string> newly_affected_setting(const std::vector<Problem>& before,
                                                   const std::vector<Problem>& after) {
   for (const Problem& p : after) {
-    if (std::ranges::count(before, p.setting, &Problem::setting) == 0) return p.setting;
+    if (!std::ranges::contains(before, p.setting, &Problem::setting)) return p.setting;
   }
   return {};
 }
@@ -54,7 +54,7 @@ std::vector<Problem> apply_shard_list_defaults(JsonValue& point_config, ReadScen
   const double bytes = files.listed_data_bytes();
 
   std::vector<Problem> warnings;
-  using Settings = std::vector<std::pair<std::string, JsonValue>>;
+  using Settings = std::vector<JsonValue::Member>;
   enum class YieldsTo : std::uint8_t { errors, errors_and_unused_settings };
   const auto apply = [&](const Settings& settings, YieldsTo yields, const std::string& otherwise,
                          const char* instead = "set it explicitly") {

@@ -93,7 +93,7 @@ void add_rare_batch_work(NamedChallenge& challenge, const Scenario& scenario, do
 bool has_usable_name(const DeclaredStrength& strength, const KnownSettings& known) {
   const std::string pointer = to_json_pointer(full_setting_name(strength.name, ""));
   return !is_from_option(strength.setting) && !known.has(pointer) &&
-         std::ranges::count(names_of_fields<TopSettings>(), pointer.substr(1)) == 0;
+         !std::ranges::contains(names_of_fields<TopSettings>(), pointer.substr(1));
 }
 
 }  // namespace

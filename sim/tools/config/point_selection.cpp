@@ -17,7 +17,7 @@ namespace shardsim {
 namespace {
 
 bool is_selected_name(const std::vector<JsonValue>& selected, const std::string& name) {
-  return std::ranges::count(selected, name, &JsonValue::text) > 0;
+  return std::ranges::contains(selected, name, &JsonValue::text);
 }
 
 /// What tables and files call the design of a point.
@@ -91,7 +91,7 @@ PointSelector::PointSelector(const JsonValue* select, ConfigFile& config,
   if (!select->is_object())
     errors_.add(*select, "/select", R"(must be an object with "designs" or "challenges")");
   for (const auto& [key, value] : select->members) {
-    if (std::ranges::count(names_of_fields<SelectSettings>(), key) == 0)
+    if (!std::ranges::contains(names_of_fields<SelectSettings>(), key))
       errors_.add(value, "/select/" + key, unknown_key_message<SelectSettings>(key));
   }
   designs_ = read_names(select->find("designs"), kSelectedDesigns, "--design");
@@ -147,10 +147,10 @@ void PointSelector::select_challenges(std::vector<NamedChallenge>& challenges) {
   }
   if (names.empty()) names.emplace_back(kNormalChallenge);
   for (const JsonValue& name : challenges_) {
-    if (std::ranges::count(names, name.text) == 0) report_unknown("challenge", name, names);
+    if (!std::ranges::contains(names, name.text)) report_unknown("challenge", name, names);
   }
   std::erase_if(challenges, [&](const NamedChallenge& challenge) {
-    return std::ranges::count(config_.omitted_challenges, challenge.name) > 0;
+    return std::ranges::contains(config_.omitted_challenges, challenge.name);
   });
 }
 

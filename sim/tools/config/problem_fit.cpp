@@ -262,8 +262,7 @@ void ProblemFit::note_kind_of_challenge(const Point& point) {
     config_.notes.with_own_times.insert(point.challenge);
   const JsonValue* events = find_swept_value(challenge->changes, "/events");
   const auto sets_strength = [&](const std::string& set) {
-    return !challenge->strength.name.empty() &&
-           set.find(challenge->strength.name + "=") != std::string::npos;
+    return !challenge->strength.name.empty() && set.contains(challenge->strength.name + "=");
   };
   if (events != nullptr && events->is_assumed && std::ranges::none_of(config_.set, sets_strength))
     config_.notes.common_challenges.insert(point.challenge);
@@ -298,7 +297,7 @@ void ProblemFit::finish(std::vector<Problem>& errors) {
   }
   for (const auto& [challenge, reason] : impossible_) {
     const bool is_possible_elsewhere =
-        std::ranges::count(config_.points, challenge, &Point::challenge) > 0;
+        std::ranges::contains(config_.points, challenge, &Point::challenge);
     if (is_possible_elsewhere || config_.points.empty()) {
       errors.push_back({.setting = "/challenges/" + escape_pointer_segment(challenge),
                         .what = (is_possible_elsewhere ? "at some points, " : "") + reason,

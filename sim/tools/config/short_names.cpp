@@ -93,7 +93,7 @@ std::string name_in_section_of_system(const std::string& name, std::string_view 
   const std::string pointer = to_json_pointer(name);
   if (system.empty() || pointer.size() < 2) return name;
   const std::string first = pointer.substr(1, pointer.find('/', 1) - 1);
-  if (std::ranges::count(taken, first) > 0) return name;
+  if (std::ranges::contains(taken, first)) return name;
   const std::string section = fmt::format("/{}", system);
   if (!removed_path_hint(section + pointer).empty()) return section + pointer;  // for its error
   return KnownSettings{registries, JsonValue::of_object()}.has(
@@ -154,7 +154,7 @@ ConfigOverrides with_full_setting_names(ConfigOverrides overrides, const JsonVal
   const auto full_name = [&](const std::string& name, const JsonValue& value) {
     const std::string full = full_name_for_value(name, value, system);
     const std::string word = full.starts_with('/') ? full.substr(1) : full;
-    return std::ranges::count(strengths, word) > 0
+    return std::ranges::contains(strengths, word)
                ? "/strengths/" + word
                : name_in_section_of_system(full, system, taken, registries);
   };

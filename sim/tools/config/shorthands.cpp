@@ -143,7 +143,7 @@ class ReplicaShorthandExpander {
   void expand_data_size(const JsonValue& value) {
     const std::string system = point_.resolved("/system").text;
     const std::string retention = "/" + system + "/retention";
-    const bool accumulates = std::ranges::count(kRetentionSettings, retention) > 0;
+    const bool accumulates = std::ranges::contains(kRetentionSettings, retention);
     for (const char* file : {"/workload/trace", "/video/catalog"}) {
       if (point_.find(file) != nullptr)
         return point_.add_error(kDataSizeSetting,
@@ -379,7 +379,7 @@ bool is_short_form(std::string_view setting, const JsonValue& value) {
   if (setting == kNodeDiskSetting) return value.is_string() && parse_bytes(value).value.has_value();
   return setting == kMitigationListSetting &&
          (value.is_string() || value.find("kind") != nullptr ||
-          std::ranges::count(value.elements, "none", &JsonValue::text) > 0);
+          std::ranges::contains(value.elements, "none", &JsonValue::text));
 }
 
 void write_long_form(JsonValue& config, std::string_view setting) {
@@ -408,7 +408,7 @@ void set_keeping_other_members(JsonValue& config, std::string_view pointer,
 
 SweepValues take_other_forms_of_grid_axis(JsonValue& config, const std::string& setting) {
   const auto quantity = [](std::string_view pointer) {
-    if (std::ranges::count(kKeyCountShorthands, pointer) > 0) return std::string{kKeyCountTarget};
+    if (std::ranges::contains(kKeyCountShorthands, pointer)) return std::string{kKeyCountTarget};
     const bool is_zipf = is_within(pointer, "/workload/keys/distribution/zipf");
     return std::string{is_zipf ? kDistributionTarget : pointer};
   };

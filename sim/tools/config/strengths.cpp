@@ -270,7 +270,7 @@ std::vector<std::string> usable_strength_names(const JsonValue& config,
   if (names.empty()) return names;
   const std::vector<std::string> taken = top_level_names(registries);
   std::erase_if(names, [&](const std::string& name) {
-    return std::ranges::count(taken, to_json_pointer(name).substr(1)) > 0;
+    return std::ranges::contains(taken, to_json_pointer(name).substr(1));
   });
   return names;
 }
@@ -285,7 +285,7 @@ void check_stated_strengths(const JsonValue& strengths,
   for (const NamedChallenge& challenge : challenges) append_unique(names, challenge.strength.name);
   std::erase(names, "");
   for (const auto& [name, value] : strengths.members) {
-    if (std::ranges::count(names, name) == 0)
+    if (!std::ranges::contains(names, name))
       errors.add(value, setting,
                  unknown_selection_text("strength", JsonValue::of_string(name), names));
   }

@@ -45,7 +45,7 @@ void append_facts_of_product(const JsonValue& config, const DatabaseProduct& pro
   const JsonValue* throttle = value_at(config, kThrottleSetting);
   const bool has_stated_throttle = throttle != nullptr && !yields_to_suppliers(*throttle);
   const auto has_fact = [&](std::string_view setting) {
-    return std::ranges::count(product.facts, setting, &ProductFact::setting) > 0;
+    return std::ranges::contains(product.facts, setting, &ProductFact::setting);
   };
   for (const ProductFact& fact : product.facts) {
     if (fact.setting == "/cluster/node/database" ||
@@ -127,7 +127,7 @@ void settle_supplied_setting(JsonValue& config, const std::string& form,
   }
   if (supplied.by == overriding_file_in(config)) {
     overridden.push_back({form, value, supplied.by, supplier, "", true});
-  } else if (std::ranges::count(kWorkloadPresets, supplied.by) > 0 &&
+  } else if (std::ranges::contains(kWorkloadPresets, supplied.by) &&
              origin_of(supplier) > origin_of(value)) {
     overridden.push_back({supplied.by, supplier, form, value, supplied.setting});
   }
@@ -148,7 +148,7 @@ void yield_to_supplied_settings(JsonValue& config, const ConfigFile& source,
     return;
   for (const SuppliedSetting& supplied : settings_supplied_in(config, source)) {
     const std::vector<std::string> shorthands = shorthands_for(supplied.setting);
-    if (std::ranges::count(shorthands, kOperationRatesSetting) > 0) split_assumed_rates(config);
+    if (std::ranges::contains(shorthands, kOperationRatesSetting)) split_assumed_rates(config);
     settle_supplied_setting(config, supplied.setting, supplied, overridden);
     for (const std::string& form : shorthands)
       settle_supplied_setting(config, form, supplied, overridden);

@@ -129,7 +129,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config, std::vector
         });
       // Warnings about likely config mistakes come first, since those may cause the others.
       for (const Problem& p : found) {
-        const bool accepted = std::ranges::count(scenario->accept, p.setting, to_json_pointer) > 0;
+        const bool accepted = std::ranges::contains(scenario->accept, p.setting, to_json_pointer);
         if (!accepted) warnings.add(p, point, config.file);
       }
     } catch (const UsageError& e) {

@@ -381,7 +381,7 @@ class WorkloadExpander {
       const std::string at =
           fmt::format("{}/{}", kOperationRatesSetting, escape_pointer_segment(name));
       const Parsed<Rate> rate = parse_rate(value);
-      if (std::ranges::count(names, name) == 0) {
+      if (!std::ranges::contains(names, name)) {
         point_.add_error(
             at, "the system has no such operation",
             fmt::format("one of {}{}", fmt::join(names, ", "), did_you_mean(name, names)));

@@ -171,9 +171,8 @@ class BottleneckDiagnoser {
       for (const RecordedWait& wait : recorded_waits(m_, scenario_, of)) {
         Finding found = diagnose_wait_at_node(wait);
         const auto is_known = [&](const Finding& f) {
-          return wait.fault.empty()
-                     ? f.what == found.what
-                     : f.what == found.what && f.cause.find(wait.fault) != std::string::npos;
+          return wait.fault.empty() ? f.what == found.what
+                                    : f.what == found.what && f.cause.contains(wait.fault);
         };
         // Any load makes some requests queue.
         const bool is_chance = of != Of::failures && wait.fault.empty() &&

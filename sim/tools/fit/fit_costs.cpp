@@ -74,11 +74,12 @@ JsonValue calibrated_service_times(const CalibratedCosts& costs) {
     const JsonValue mean = mean_cost_setting(work.request.us);
     const JsonValue gamma =
         json_object({{"mean", mean}, {"cv", json_number(round_significant(work.cv, 3))}});
-    service.emplace_back(request, with_comment(work.has_cv ? json_object({{"gamma", gamma}})
-                                                           : json_object({{"exponential", mean}}),
-                                               measured ? confidence_interval_comment(work.request)
-                                               : reads  ? "as put: no reads were measured"
-                                                        : "as get: no writes were measured"));
+    const JsonValue distribution =
+        json_object({{work.has_cv ? "gamma" : "exponential", work.has_cv ? gamma : mean}});
+    service.emplace_back(
+        request, with_comment(distribution, measured ? confidence_interval_comment(work.request)
+                                            : reads  ? "as put: no reads were measured"
+                                                     : "as get: no writes were measured"));
     if (work.record.known || (reads ? costs.mix.multi_get : costs.mix.multi_put) > 0)
       add("multi_" + request, work.record);
     // Scans are charged `read_kib` too, but their measured costs already include their bytes.

@@ -89,7 +89,7 @@ DataTable column_profile_table(const FileProfile& facts) {
     const FileProfile::Column& c = facts.profiles[i];
     const ColumnUse& use = facts.uses[i];
     const bool candidate = std::ranges::any_of(
-        facts.shard_keys, [&](const auto& key) { return std::ranges::count(key, c.name) > 0; });
+        facts.shard_keys, [&](const auto& key) { return std::ranges::contains(key, c.name); });
     table.rows.push_back(
         {c.name,
          use.role.empty()          ? "not used"

@@ -51,17 +51,17 @@ JsonValue fitted_keys(const FileProfile& facts, bool include_key_names) {
   const JsonValue measured = json_object(
       {{"exponent", json_number(round_significant(facts.tail_exponent, 4))}, {"hottest", hottest}});
   const JsonValue zipf = json_number(round_significant(facts.exponent, 4));
-  return json_object(
-      {{"count", json_number(count)},
-       {"distribution", facts.hottest.empty() ? json_object({{"zipf", zipf}})
-                                              : json_object({{"measured", measured}})}});
+  const bool is_zipf = facts.hottest.empty();
+  const JsonValue distribution =
+      json_object({{is_zipf ? "zipf" : "measured", is_zipf ? zipf : measured}});
+  return json_object({{"count", json_number(count)}, {"distribution", distribution}});
 }
 
 /// The system's operation for one of the file: that of the same name, or else get or put for a
 /// system that has both. Empty if there is none.
 std::string equivalent_operation(std::string logged_operation, const SystemKind& system) {
   const auto has = [&](std::string_view operation) {
-    return std::ranges::count(system.operations, operation, &Operation::name) > 0;
+    return std::ranges::contains(system.operations, operation, &Operation::name);
   };
   const std::string equivalent{has("get") && has("put") ? map_to_get_or_put(logged_operation) : ""};
   logged_operation = lower_case(logged_operation);
@@ -86,7 +86,7 @@ JsonValue measured_operation_mix(const FileProfile& facts, const SystemKind& sys
 JsonValue default_operation_mix(const SystemKind& system) {
   JsonMembers shares;
   for (const Operation& o : system.operations) {
-    if (o.share > 0) shares.emplace_back(o.name, json_number(o.share));
+    if (o.share > 0) shares.emplace_back(std::string{o.name}, json_number(o.share));
   }
   return shares.empty() ? JsonValue{} : with_comment(json_object(std::move(shares)), "assumed");
 }
@@ -239,12 +239,14 @@ JsonMembers settings_for_problem(const FileProfile& facts, const SystemKind& sys
                       : facts.times ? facts.times->busiest.rate()
                                     : 0;
   const bool describes_data = own.section.is_null();
+  JsonValue arrivals;
+  if (rate > 0) {
+    arrivals =
+        json_object({{"rate", with_comment(rate_setting(rate),
+                                           "the peak; with a retention, set data_size too")}});
+  }
   const JsonValue workload = json_object(
-      {{"arrivals",
-        rate > 0
-            ? json_object({{"rate", with_comment(rate_setting(rate),
-                                                 "the peak; with a retention, set data_size too")}})
-            : JsonValue{}},
+      {{"arrivals", arrivals},
        {"keys", describes_data ? fitted_keys(facts, choices.names) : JsonValue{}},
        {"value_size", describes_data && facts.sizes ? json_of(facts.sizes->measured) : JsonValue{}},
        {"mix", measured_operation_mix(facts, system)}});

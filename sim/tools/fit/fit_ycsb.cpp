@@ -23,11 +23,13 @@ namespace {
 std::string ycsb_config_text(const YcsbWorkload& workload, const SystemKind& system,
                              const FittedCluster& cluster, const std::string& path) {
   const JsonValue rate = workload.rate ? json_string(text_of(*workload.rate)) : JsonValue{};
-  JsonMembers settings{{"arrivals", workload.clients
-                                        ? json_object({{"process", json_string("closed_loop")},
-                                                       {"clients", json_number(*workload.clients)},
-                                                       {"max_rate", rate}})
-                                        : json_object({{"rate", rate}})}};
+  JsonValue arrivals = json_object({{"rate", rate}});
+  if (workload.clients) {
+    arrivals = json_object({{"process", json_string("closed_loop")},
+                            {"clients", json_number(*workload.clients)},
+                            {"max_rate", rate}});
+  }
+  JsonMembers settings{{"arrivals", arrivals}};
   settings.insert(settings.end(), workload.settings.begin(), workload.settings.end());
   constexpr double kRatePerClient = 1000;  // ops/s; only sets the length of the run
   double expected_rate = workload.rate ? workload.rate->per_second : HUGE_VAL;

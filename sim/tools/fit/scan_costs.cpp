@@ -68,7 +68,7 @@ bool is_scan_span(const MeasuredSpan& span) {
   if (!(span.reads.requests > 0) || span.writes.requests > 0) return false;
   if (span.access) return span.access == Access::scan;
   return std::ranges::any_of(split_into_words(span.operation), [](const std::string& word) {
-    return word == "list" || word.ends_with("scan") || word.find("range") != std::string::npos;
+    return word == "list" || word.ends_with("scan") || word.contains("range");
   });
 }
 

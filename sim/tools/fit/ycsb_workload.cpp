@@ -124,7 +124,7 @@ class YcsbTranslator {
   std::string_view choice(std::string_view name,
                           std::initializer_list<std::string_view> supported) {
     const std::string_view value = text(name, *supported.begin());
-    if (std::ranges::count(supported, value) == 0)
+    if (!std::ranges::contains(supported, value))
       refuse(name, fmt::format("has no equivalent here; one of {}", fmt::join(supported, ", ")));
     return value;
   }

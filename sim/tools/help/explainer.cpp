@@ -46,7 +46,7 @@ std::vector<FieldRow> distinct_setting_rows(std::vector<FieldRow> rows) {
 
 /// Whether `pointer` contains the whole segments `part`, such as "/best" or "/node/best".
 bool contains_path_segments(const std::string& pointer, std::string_view part) {
-  return (pointer + "/").find(std::string{part} + "/") != std::string::npos;
+  return (pointer + "/").contains(std::string{part} + "/");
 }
 
 std::string pointer_keeping_aliases(std::string name) {

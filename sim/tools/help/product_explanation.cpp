@@ -29,7 +29,7 @@ std::string describe_product_rules(const DatabaseProduct& product) {
   }
   std::vector<std::string_view> omitted;
   for (const ProductOmission& omission : product_omissions()) {
-    if (std::ranges::count(omission.product_names(), product.name) > 0)
+    if (std::ranges::contains(omission.product_names(), product.name))
       omitted.push_back(omission.what);
   }
   if (!omitted.empty())

@@ -27,7 +27,7 @@ Document scenario_list_document(const Registries& registries, const Terminal& te
   for (const BuiltInScenario& scenario : scenarios) {
     const std::filesystem::path path{scenario.path};
     const std::string folder = path.parent_path().filename().string();
-    if (std::ranges::count(folders, folder) == 0) folders.push_back(folder);
+    if (!std::ranges::contains(folders, folder)) folders.push_back(folder);
     const bool is_unique =
         std::ranges::count(scenarios, scenario.name, &BuiltInScenario::name) == 1;
     // A system's design problem has its name, and comes first.

@@ -297,7 +297,7 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
 
 void MeasuredTable::detect_exporting_program() {
   const Names& names = reader_.column_names();
-  const auto in_header = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
+  const auto in_header = [&](std::string_view name) { return std::ranges::contains(names, name); };
   const auto program = std::ranges::find_if(known_export_formats(), [&](const KnownProgram& p) {
     return std::ranges::all_of(p.header, in_header);
   });

@@ -447,17 +447,17 @@ bool is_measurement(const std::string& file) {
 }
 
 void MeasurementNotes::add(const std::string& label, const std::string& text) {
-  if (std::ranges::count(values, std::pair{label, text}) == 0) values.emplace_back(label, text);
+  if (!std::ranges::contains(values, std::pair{label, text})) values.emplace_back(label, text);
 }
 
 void MeasurementNotes::add_operation(std::string_view name, bool is_write) {
   MeasuredOperation operation{std::string{name}, is_write};
-  if (!name.empty() && std::ranges::count(operations, operation) == 0)
+  if (!name.empty() && !std::ranges::contains(operations, operation))
     operations.push_back(std::move(operation));
 }
 
 void MeasurementNotes::warn(const std::string& text) {
-  if (std::ranges::count(warnings, text) == 0) warnings.push_back(text);
+  if (!std::ranges::contains(warnings, text)) warnings.push_back(text);
 }
 
 void MeasurementNotes::warn_of_failures(const std::string& file, double failed, double succeeded) {

@@ -36,7 +36,7 @@ bool has_few_samples(const std::string& metric, double requests) {
 
 std::string few_samples_legend(const DataTable& table) {
   const auto is_marked = [](const TableCell& cell) {
-    return (" " + cell_text(cell, false)).find(" ~") != std::string::npos;
+    return (" " + cell_text(cell, false)).contains(" ~");
   };
   for (const std::vector<TableCell>& row : table.rows) {
     if (std::ranges::any_of(row, is_marked))

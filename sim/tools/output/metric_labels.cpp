@@ -33,7 +33,7 @@ constexpr std::string_view kIndex = "<index>";
 /// "<index>" applies only to the first entry; see MetricSink::called().
 bool label_applies_to_array_element(std::string_view label, std::string_view pattern,
                                     std::string_view pointer) {
-  if (label.find(kIndex) != std::string_view::npos) return true;
+  if (label.contains(kIndex)) return true;
   const std::vector<std::string> names = split_json_pointer(pattern);
   const std::vector<std::string> steps = split_json_pointer(pointer);
   return std::equal(
@@ -223,7 +223,7 @@ std::string metric_name_without_array_index(std::string_view metric_pointer) {
 
 std::string_view array_index_as_ordinal_word(std::string_view metric_pointer) {
   const std::optional<MetricName> m = declared_metric(metric_pointer);
-  if (!m || m->heading.find(kIndex) != std::string::npos) return {};
+  if (!m || m->heading.contains(kIndex)) return {};
   const std::vector<std::string> names = split_json_pointer(m->pointer);
   const std::vector<std::string> steps = split_json_pointer(metric_pointer);
   const auto index = std::ranges::find(names, kIndex);
@@ -250,10 +250,10 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
     const std::string_view entry = array_index_as_ordinal_word(column_metric(pointers[i]));
     const bool needed = entry != "first" || std::ranges::count(titles, titles[i]) > 1;
     if (needed && !entry.empty()) headings[i] += fmt::format(" ({})", entry);
-    if (pointers[i] == kImbalanceOfAllNodes && std::ranges::count(pointers, kImbalance) > 0)
+    if (pointers[i] == kImbalanceOfAllNodes && std::ranges::contains(pointers, kImbalance))
       headings[i] = "max/mean with idle nodes";
     if ((pointers[i] == kImbalanceOfAllNodes || pointers[i] == kImbalance) &&
-        std::ranges::count(pointers, kDemandImbalance) > 0)
+        std::ranges::contains(pointers, kDemandImbalance))
       headings[i] = "max/mean of utilization";
   }
   const auto rename_equal_headings = [&](const auto& rename) {

@@ -124,7 +124,7 @@ std::string format_estimate(const std::string& metric_pointer, const Estimate& e
   if (!std::isfinite(e.value) || !(e.within > 0) || text.starts_with('<')) return text;
   const Dimension dimension = dimension_of_metric(metric_pointer);
   const bool is_time = dimension == Dimension::microseconds || dimension == Dimension::seconds;
-  if (is_time && text.find(' ') != std::string::npos) {
+  if (is_time && text.contains(' ')) {
     return text + " ± " + format_value(metric_pointer, e.within);  // "2h 36m"
   }
   std::string with = insert_interval_half_width(text, e);

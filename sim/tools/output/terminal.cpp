@@ -30,7 +30,7 @@ bool locale_is_utf8() {
     std::string value = environment_variable(name);
     if (value.empty()) continue;
     value = lower_case(value);
-    return value.find("utf-8") != std::string::npos || value.find("utf8") != std::string::npos;
+    return value.contains("utf-8") || value.contains("utf8");
   }
   return false;
 }
@@ -75,7 +75,7 @@ bool are_inseparable_words(std::string_view left, std::string_view right) {
   right = right.substr(0, right.find_first_of(",;:.)"));
   const bool is_duration = std::string_view{"dhm"}.find(left.back()) != std::string_view::npos &&
                            is_number(right) && right.find_first_of("hms") == right.size() - 1;
-  return right == "±" || is_duration || std::ranges::count(kUnits, right) > 0;
+  return right == "±" || is_duration || std::ranges::contains(kUnits, right);
 }
 
 /// The end of the word at `at`, and of the words that must stay on its line.

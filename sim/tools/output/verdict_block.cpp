@@ -14,8 +14,7 @@ void add_supporting_line(Document& doc, const std::string& line) {
 
 std::size_t start_of_final_command(const std::string& line) {
   if (line.ends_with('.')) return std::string::npos;
-  const std::size_t colon =
-      line.find(line.find("Cause: ") != std::string::npos ? ": --set " : ": shardsim ");
+  const std::size_t colon = line.find(line.contains("Cause: ") ? ": --set " : ": shardsim ");
   return colon == std::string::npos ? colon : colon + 2;
 }
 

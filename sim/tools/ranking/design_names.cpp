@@ -70,7 +70,7 @@ std::string term_for_value(std::string_view setting, const std::string& value) {
 }
 
 std::string term_for_step(const std::string& step) {
-  const auto* const found =
+  const auto found =
       std::ranges::find(kSettingTerms, step, &decltype(kSettingTerms)::value_type::first);
   return found == kSettingTerms.end() ? with_spaces_for_underscores(step)
                                       : std::string{found->second};
@@ -175,7 +175,7 @@ std::string legend_value_text(const std::string& setting, const std::string& jso
   std::string text = setting_value_label(setting, json);
   if (const std::size_t cut = text.find(' ', kMaxLength); cut != std::string::npos)
     text.replace(cut, std::string::npos, " …");
-  return text.find(' ') == std::string::npos ? text : "(" + text + ")";
+  return !text.contains(' ') ? text : "(" + text + ")";
 }
 
 /// Builds the factor of one setting.
@@ -258,7 +258,7 @@ void drop_neutral_phrases(std::vector<DesignFactor>& factors) {
     if (!factor.setting.ends_with("salts") && !factor.setting.ends_with("_share")) continue;
     const char* const off = factor.setting.ends_with("salts") ? "1" : "0";
     const std::vector<std::string> before = factor.phrases;
-    if (std::ranges::count(before, "") == 0) continue;  // each design has a value of its own
+    if (!std::ranges::contains(before, "")) continue;  // each design has a value of its own
     const std::size_t distinct = distinct_names();
     for (std::size_t d = 0; d < before.size(); ++d) {
       if (factor.values[d] == off) factor.phrases[d].clear();
@@ -312,8 +312,8 @@ std::string design_name(const Selection& values, const Selection& conditions) {
                       text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
     const std::string part = kind ? text : selection_text({entry});
     // Settings of the same name and value appear once; bare words such as "local" are positional.
-    const bool has_name = part.find(' ') != std::string::npos;
-    if (!has_name || std::ranges::count(parts, part) == 0) parts.push_back(part);
+    const bool has_name = part.contains(' ');
+    if (!has_name || !std::ranges::contains(parts, part)) parts.push_back(part);
   }
   return parts.empty() ? "the defaults" : join_with_commas(parts);
 }
@@ -331,7 +331,7 @@ std::vector<std::string> distinguishing_settings(std::span<const Selection> poin
   for (const Selection& point : points) {
     for (const auto& entry : point) append_unique(settings, entry.first);
   }
-  if (std::ranges::count(settings, kPointName) == 0) return settings;
+  if (!std::ranges::contains(settings, kPointName)) return settings;
   const auto text_of_setting = [](const Selection& point, std::string_view setting) {
     const std::string* json = selected_value(point, setting);
     return json == nullptr ? std::string{} : *json;
@@ -359,7 +359,7 @@ DesignNames::DesignNames(const Ranking& ranking, const SettingOfDesign& unswept)
 
   const FactorBuilder builder{ranking, unswept};
   for (const std::string& setting : swept) {
-    if (std::ranges::count(settings, setting) == 0)
+    if (!std::ranges::contains(settings, setting))
       implied_factors_.push_back(builder.build(setting));
   }
   qualify_ambiguous_titles(implied_factors_);
@@ -430,7 +430,7 @@ std::string DesignNames::contrast_in(const RankedGroup& group, std::size_t desig
                                      std::size_t other) const {
   RankedGroup shared = group;
   for (const auto& entry : ranking_.points[design].values) {
-    if (std::ranges::count(ranking_.points[other].values, entry) > 0)
+    if (std::ranges::contains(ranking_.points[other].values, entry))
       shared.conditions.push_back(entry);
   }
   const auto differs = [&](const DesignFactor& f) {

@@ -137,7 +137,7 @@ class DesignRanker {
   /// Differences below this never matter: 0.1 percentage points of a share, and a backlog of 0.1%
   /// of the requests.
   double negligible_metric_difference(const std::string& metric, std::size_t design) const {
-    if (std::ranges::find(backlogs_, metric) != backlogs_.end()) {
+    if (std::ranges::contains(backlogs_, metric)) {
       return kUsualFailures * mean(design, kOfferedRequests);
     }
     const bool share = is_error_rate(metric) || metric == kStaleReads || metric == kDataMoved;
@@ -332,7 +332,7 @@ class DesignRanker {
                                   bool is_count) {
       if (r_.conditions_only || r_.metric == harm) return;
       const Designs worse = designs_with_more_of(harm, is_count, designs);
-      flag(why, [&](std::size_t d) { return fails(d, check) && std::ranges::count(worse, d) > 0; });
+      flag(why, [&](std::size_t d) { return fails(d, check) && std::ranges::contains(worse, d); });
     };
     // Losses come before the SLO, which a design could otherwise meet by discarding its writes.
     for (const Harm& harm : harms_) {
@@ -384,7 +384,7 @@ class DesignRanker {
     const auto keep_leaders = [&](const std::string& metric) {
       const Designs leaders = compare_by_metric(designs, metric).leaders;
       if (leaders.empty()) return;
-      std::erase_if(designs, [&](std::size_t d) { return std::ranges::count(leaders, d) == 0; });
+      std::erase_if(designs, [&](std::size_t d) { return !std::ranges::contains(leaders, d); });
     };
     const auto slo_excess = [&](std::size_t d) {
       const std::vector<SloCheck> checks = check_slo(r_.criteria.objective, r_.points[d]);
@@ -628,7 +628,7 @@ std::vector<std::size_t> Ranking::undecided_designs() const {
   for (const RankedGroup& group : groups) {
     if (group.contest.settled) continue;
     for (const std::size_t design : group.contest.leaders) {
-      if (std::ranges::count(undecided, design) == 0) undecided.push_back(design);
+      if (!std::ranges::contains(undecided, design)) undecided.push_back(design);
     }
   }
   return undecided;
@@ -683,7 +683,7 @@ std::vector<std::string> operations_by_frequency(const Ranking& ranking) {
       const std::string name = operation_of_metric(metric);
       const std::string path = "/metrics/ops/" + name;
       if (name.empty() || metric != path + "/offered" || !(value > 0)) continue;
-      if (std::ranges::count(counted, path, &std::pair<double, std::string>::second) == 0)
+      if (!std::ranges::contains(counted, path, &std::pair<double, std::string>::second))
         counted.emplace_back(-value, path);
     }
   }

@@ -237,7 +237,7 @@ class SweepLayout {
 
   const ChartSetting* claim(const char* option, const std::string& name) const {
     const ChartSetting* setting = &setting_named(option, name);
-    if (std::ranges::count(assigned(), setting) > 0)
+    if (std::ranges::contains(assigned(), setting))
       fail(fmt::format("can show {} only once ({})", setting->title, option));
     return setting;
   }
@@ -249,7 +249,7 @@ class SweepLayout {
     const ChartSetting& setting = setting_named("--only", filter.substr(0, equals));
     std::vector<std::string> wanted{filter.substr(equals + 1)};
     // A value may have commas itself.
-    if (std::ranges::count(setting.texts, wanted[0]) == 0)
+    if (!std::ranges::contains(setting.texts, wanted[0]))
       wanted = split_at_each(filter.substr(equals + 1), ',');
     const auto has_value = [&](std::size_t p, const std::string& value) {
       const Json& values = section_["points"][p].at("values");
@@ -435,8 +435,8 @@ class SweepLayout {
                        {"high", scaled(e.high, e.value + e.within)},
                        {"text", format_table_estimate(declared, e)}});
     }
-    const bool is_latency = metric.pointer.find("/latency_us/p") != std::string::npos &&
-                            metric.label.find("latency") == std::string::npos;
+    const bool is_latency =
+        metric.pointer.contains("/latency_us/p") && !metric.label.contains("latency");
     return {{"id", fmt::format("{} by {}{}", metric.label, x_[0]->title, slice_)},
             {"metric", metric.pointer},
             {"y", {{"title", metric.label + (is_latency ? " latency" : "")}, {"unit", unit.name}}},

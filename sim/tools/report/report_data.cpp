@@ -192,7 +192,7 @@ struct SectionRuns {
       if (flags[i].get<std::string>() != disqualification_label(DesignFlag::baseline)) continue;
       if (!shared) shared = points[i].values;
       std::erase_if(*shared,
-                    [&](const auto& v) { return std::ranges::count(points[i].values, v) == 0; });
+                    [&](const auto& v) { return !std::ranges::contains(points[i].values, v); });
     }
     return shared.value_or(Selection{});
   }
@@ -468,7 +468,7 @@ class ReportReader {
       read_or_record_error(run.file, [&] {
         const StoredResults one = load_result_noting_count_limit(run.file);
         const bool is_drawn = sweep.json->contains("scorecards") ||
-                              std::ranges::count(section.runs, run.point, &RunRecord::point) == 0;
+                              !std::ranges::contains(section.runs, run.point, &RunRecord::point);
         section.add(one, run.point,
                     is_drawn ? run_chart_data(one.metrics.json(), one.json->at("config")) : Json{});
       });
@@ -484,7 +484,7 @@ class ReportReader {
     section.rank_by_named_metrics(metrics_, criteria);
     Json json = report_section(section.summary, section.runs, section.charts, criteria.objective);
     for (Json& metric : json.at("metrics")) {
-      if (std::ranges::count(uncited, metric.at("pointer").get<std::string>()) > 0)
+      if (std::ranges::contains(uncited, metric.at("pointer").get<std::string>()))
         metric["only_in_files"] = true;
     }
     add_section(std::move(json), folder);

@@ -115,8 +115,7 @@ nlohmann::json run_figure_program(const std::string& data, const nlohmann::order
                   fileno(file.get()));
   if (!node) {
     throw RunError(
-        "--figures and --format markdown need node, which is not installed: sudo apt-get install "
-        "-y nodejs");
+        "--figures and --format markdown need node (Node.js 26), which is not installed");
   }
   nlohmann::json drawn = nlohmann::json::parse(node->output, nullptr, false);
   if (!node->succeeded || !drawn.is_object()) throw RunError("the charts could not be drawn");

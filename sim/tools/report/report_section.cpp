@@ -114,7 +114,7 @@ Json displayed_metrics_json(const Json& points) {
     }
     const bool repeated =
         (metric == kImbalance || metric == kDemandImbalance || metric == kErrorRate) &&
-        std::ranges::find(columns, column) != columns.end();
+        std::ranges::contains(columns, column);
     if (repeated || std::ranges::all_of(column.second, &Json::is_null)) continue;
     columns.push_back(std::move(column));
     metrics.push_back(metric);

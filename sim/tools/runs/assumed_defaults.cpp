@@ -99,8 +99,8 @@ std::string describe_service_times(const SetupSettings& setup) {
     if (v.origin != "default") given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
   }
   if (!any_default) return {};
-  constexpr std::size_t kMaxNamed = 6;
-  if (given.size() > kMaxNamed) given = {fmt::format("{} stated ones", given.size())};
+  constexpr std::size_t kMaxNamedSettings = 6;
+  if (given.size() > kMaxNamedSettings) given = {fmt::format("{} stated ones", given.size())};
   const DatabaseProduct& product = *setup.scenario().cluster.product;
   const bool is_borrowed = !product.is_generic() && database != product.own_database &&
                            setup.is_default("/cluster/node/database");
@@ -130,7 +130,7 @@ std::vector<std::string> describe_each_product(const SetupSettings& setup) {
   for (std::size_t point = 0; point < setup.config().points.size(); ++point) {
     const JsonValue* product = value_at(setup.config().points[point].config, "/product");
     const std::string name = product == nullptr ? "generic" : product->text;
-    if (std::ranges::count(names, name) > 0) continue;
+    if (std::ranges::contains(names, name)) continue;
     names.push_back(name);
     const SetupSettings own = setup.of_product_at(point);
     if (const auto assumed = describe_servers_and_routers(own, true); !assumed.empty())

@@ -55,7 +55,7 @@ std::string event_action_text(const EventConfig& e) {
   }
   if (const std::vector<std::string>& caches = e.caches(); !caches.empty()) {
     const std::string action = e.crash_caches.empty() ? "flush of " : "crash of ";
-    if (std::ranges::count(caches, EventConfig::kAllCaches) > 0) return action + "all caches";
+    if (std::ranges::contains(caches, EventConfig::kAllCaches)) return action + "all caches";
     return action + (caches.size() > 1 ? "caches " : "cache ") + event_domains_text(caches);
   }
   if (!e.restore.empty()) return "recovery of " + event_nodes_text(e.restore);

@@ -86,7 +86,7 @@ int create_folder_for_copy(const fs::path& target) {
 }  // namespace
 
 bool is_result_in_folder(const fs::path& folder, const std::string& name) {
-  return name.find('/') == std::string::npos && name.ends_with(".json") &&
+  return !name.contains('/') && name.ends_with(".json") &&
          member_text(file_text_or_empty(folder / name), "shardsim");
 }
 

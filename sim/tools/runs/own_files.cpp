@@ -231,7 +231,7 @@ void write_tables(const fs::path& folder, std::span<const CsvTable> tables,
   for (const CsvTable& table : tables) {
     const fs::path file = folder / (table.name + ".csv");
     const std::string text = table.csv();
-    const auto* known = std::ranges::find(kTableHeaders, table.name, &TableHeader::table);
+    const auto known = std::ranges::find(kTableHeaders, table.name, &TableHeader::table);
     const std::string_view two_columns =
         std::string_view{text}.substr(0, text.find_first_of(",\n", text.find(',') + 1));
     if (is_foreign_table(file, two_columns, rules) &&

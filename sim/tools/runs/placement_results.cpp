@@ -23,7 +23,7 @@ std::string placement_label(const Json& settings, const Json& all) {
   for (const auto& item : settings.items()) {
     const auto changes = [&](const Json& other) {
       return other.at("strategy") == settings.at("strategy") &&
-             (" " + other.value("settings", "")).find(" " + item.key() + "=") != std::string::npos;
+             (" " + other.value("settings", "")).contains(" " + item.key() + "=");
     };
     if (std::none_of(all.begin(), all.end(), changes)) continue;
     const Json& value = item.value();

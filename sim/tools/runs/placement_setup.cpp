@@ -66,7 +66,7 @@ PlacementStudySetup setup_of_placement_study(const Point& point, const Placement
     assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
                                   settings.value("strategy", "")));
   }
-  if (std::ranges::count(p.shown_changes(), "remove", &PlacementResults::Change::metric) > 0 &&
+  if (std::ranges::contains(p.shown_changes(), "remove", &PlacementResults::Change::metric) &&
       given.find("remove_nodes") == nullptr) {
     assume("remove_order", "the last nodes leave");
   }

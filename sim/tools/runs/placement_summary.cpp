@@ -131,7 +131,7 @@ std::string comparison_clause(const std::vector<PlacementCandidate>& all, const 
 std::string receivers_clause(std::span<const PlacementPoint> points) {
   const PlacementResults& p = points.front().seeds.front();
   if (!p.has_stated_change ||
-      std::ranges::count(p.shown_changes(), "remove", &PlacementResults::Change::metric) == 0)
+      !std::ranges::contains(p.shown_changes(), "remove", &PlacementResults::Change::metric))
     return {};
   const std::vector<PlacementCandidate> all = candidates_by("/remove/heirs", points);
   if (all.empty()) return {};

@@ -272,7 +272,7 @@ class RunFormatter {
   void write_diagnosis() {
     const Diagnosis& found = options_.bottleneck;
     const auto is_one_of = [&](std::initializer_list<Bottleneck> kinds) {
-      return std::ranges::count(kinds, found.what) > 0;
+      return std::ranges::contains(kinds, found.what);
     };
     const bool hardly_waited =
         is_one_of({Bottleneck::work, Bottleneck::distance, Bottleneck::straggler});
@@ -562,7 +562,7 @@ Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
   Document doc;
   doc.blank_line().append(warnings_document(warnings));
   doc.append(files);
-  if (std::ranges::find(warnings, kNewKeysSetting, &ConfigWarning::setting) != warnings.end()) {
+  if (std::ranges::contains(warnings, kNewKeysSetting, &ConfigWarning::setting)) {
     doc.summary(
         fmt::format("Assumed: new keys sort last, as sequential ids do ({})", kNewKeysSetting));
   }

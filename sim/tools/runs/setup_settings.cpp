@@ -59,7 +59,7 @@ SetupSettings SetupSettings::of_product_at(std::size_t point) const {
   return own;
 }
 
-bool SetupSettings::is_product_swept() const { return std::ranges::count(varied_, "/product") > 0; }
+bool SetupSettings::is_product_swept() const { return std::ranges::contains(varied_, "/product"); }
 
 void SetupSettings::add_derived_variations() {
   constexpr std::size_t kMaxResolved = 16;
@@ -104,7 +104,7 @@ bool SetupSettings::is_default(std::string_view setting) const {
 
 bool SetupSettings::is_supplied_workload(std::string_view setting) const {
   return is_within(setting, "/workload") &&
-         std::ranges::count(supplied_, setting, &SuppliedSetting::setting) > 0;
+         std::ranges::contains(supplied_, setting, &SuppliedSetting::setting);
 }
 
 std::string SetupSettings::format_setting(std::string_view setting, const char* pattern) const {

@@ -112,7 +112,7 @@ void list_other_options(const JsonValue& settings,
 bool is_shown_in_title(std::string_view assignment) {
   constexpr auto kNames = std::to_array<std::string_view>(
       {"nodes", "cores", "replicas", "rate", "consistency.reads", "consistency.writes"});
-  return std::ranges::count(kNames, assignment.substr(0, assignment.find('='))) > 0;
+  return std::ranges::contains(kNames, assignment.substr(0, assignment.find('=')));
 }
 
 StatedValues stated_values_of(const ConfigFile& config,

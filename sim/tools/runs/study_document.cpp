@@ -278,7 +278,7 @@ std::vector<std::pair<StrategyColumn, double>> swept_placement_values(const Plac
   if (p.has_salted_keys()) all.back().second = p.max_load_of_salted_reads(s);
   const auto has = [&](const char* change) {
     return !shown.is_for_terminal ||
-           std::ranges::count(shown.changes, change, &PlacementResults::Change::metric) > 0;
+           std::ranges::contains(shown.changes, change, &PlacementResults::Change::metric);
   };
   if (has("add")) add({"add moves", "/add/keys_moved_fraction", &format_percent});
   if (has("remove")) add({"remove moves", "/remove/keys_moved_fraction", &format_percent});
@@ -327,7 +327,7 @@ Document placement_sweep_document(const ConfigFile& config, const std::vector<Re
       .with_salts = with_salts, .has_range = config.replications == 1, .is_for_terminal = true};
   for (const PlacementResults& run : runs) {
     for (const auto& change : run.shown_changes()) {
-      if (std::ranges::count(shown.changes, change.metric, &PlacementResults::Change::metric) == 0)
+      if (!std::ranges::contains(shown.changes, change.metric, &PlacementResults::Change::metric))
         shown.changes.push_back(change);
     }
   }
@@ -336,7 +336,7 @@ Document placement_sweep_document(const ConfigFile& config, const std::vector<Re
   for (std::size_t i = 0; i < runs.size(); i += config.replications) {
     const PlacementStudySetup own = setup_of_placement_study(config.points[i], runs[i]);
     std::erase_if(common.studied, [&](const std::string& part) {
-      return std::ranges::count(own.studied, part) == 0;
+      return !std::ranges::contains(own.studied, part);
     });
     for (const std::string& part : own.assumed) append_unique(common.assumed, part);
     std::vector<TableCell> point;

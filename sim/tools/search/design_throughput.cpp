@@ -37,7 +37,7 @@ MeasuredThroughput FirstSeeds::measure(const std::string& name, std::uint32_t re
 
 ThroughputNeed throughput_need_of(const ConfigFile& config) {
   if (config.first->challenge.on) return ThroughputNeed::unavailable;
-  if (std::ranges::count(config.requested_metrics(), kMaxThroughput) > 0)
+  if (std::ranges::contains(config.requested_metrics(), kMaxThroughput))
     return ThroughputNeed::named;
   if (config.points.size() <= config.replications) return ThroughputNeed::none;
   return config.rank_by.empty() ? ThroughputNeed::ranking : ThroughputNeed::column;

@@ -107,8 +107,8 @@ SearchedDesign::SearchedDesign(const ConfigFile& origin, JsonValue run)
   const JsonValue resolved = resolved_settings(scenario, file_);
   const JsonValue* slots = value_at(resolved, kSlotsSetting);
   if (slots != nullptr && slots->is_number() &&
-      std::ranges::count(size_dependent_product_defaults(with_product_defaults(run_)),
-                         kSlotsSetting) == 0)
+      !std::ranges::contains(size_dependent_product_defaults(with_product_defaults(run_)),
+                             kSlotsSetting))
     max_nodes_ = std::max<double>(nodes_, slots->number() * nodes_per_shard_);
 
   const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);

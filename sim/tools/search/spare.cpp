@@ -53,7 +53,7 @@ EventConfig worst_case_failure(const Spare& spare, const Scenario& scenario,
   }
   EventConfig down;
   const auto add_candidate = [&](std::uint32_t node) {
-    if (std::ranges::count(down.crash, node) == 0)
+    if (!std::ranges::contains(down.crash, node))
       candidates.emplace_back(down).crash.push_back(node);
   };
   while (down.crash.size() < spare.nodes) {

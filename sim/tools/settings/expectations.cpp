@@ -119,8 +119,7 @@ class ExpectReader {
       if (const std::size_t at = pointer.find(kOperation); at != std::string::npos)
         pointer.replace(at, kOperation.size(),
                         escape_pointer_segment(label.substr(0, label.find(' '))));
-      if (pointer.find('<') == std::string::npos && metric_label(pointer) == label)
-        append_unique(found, pointer);
+      if (!pointer.contains('<') && metric_label(pointer) == label) append_unique(found, pointer);
     }
     return found.size() == 1 ? std::optional{found[0]} : std::nullopt;
   }

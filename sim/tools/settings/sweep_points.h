@@ -13,7 +13,7 @@ namespace shardsim {
 
 /// One combination of a sweep: the settings that it sets, with their values, in the order of the
 /// config.
-using SweepValues = std::vector<std::pair<std::string, JsonValue>>;
+using SweepValues = std::vector<JsonValue::Member>;
 
 /// The value of a setting in a combination; null if it has none.
 const JsonValue* find_swept_value(const SweepValues& values, std::string_view setting);
@@ -57,7 +57,7 @@ struct ConfigOverrides {
   std::optional<std::string> seed;
   /// Values from other options, such as --over, by JSON pointer. Messages about a value name the
   /// option from which it came.
-  std::vector<std::pair<std::string, JsonValue>> values{};
+  std::vector<JsonValue::Member> values{};
   bool any_size{};        ///< a sweep may have more than 100,000 runs
   std::string rank_by{};  ///< from --rank-by
   /// The config is a built-in scenario that was called by name. Its `expect` and `answer` describe
@@ -68,7 +68,7 @@ struct ConfigOverrides {
   bool is_design_problem{};  ///< internal: the text is that of a built-in one
   /// Internal: the node count and the total rate to which a search scales each point. Its
   /// challenges apply after that.
-  std::vector<std::pair<std::string, JsonValue>> trial{};
+  std::vector<JsonValue::Member> trial{};
   std::optional<DerivedLoad> derived_load{};  ///< internal; if unset, it is derived from the config
   bool keeps_problem_rate{};  ///< internal: also on a smaller cluster, as in a search for a size
 

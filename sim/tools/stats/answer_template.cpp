@@ -73,7 +73,7 @@ std::string format_estimate_for_prose(const std::string& metric, const Estimate&
   const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
   const bool whole = estimate.value == std::floor(estimate.value) && point != std::string::npos &&
                      text.find_first_not_of('0', point + 1) >= end;
-  return whole && text.find("±") == std::string::npos ? text.erase(point, end - point) : text;
+  return whole && !text.contains("±") ? text.erase(point, end - point) : text;
 }
 
 std::string format_metric_placeholder(const AnswerPlaceholder& placeholder,

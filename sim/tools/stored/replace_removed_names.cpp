@@ -110,7 +110,7 @@ std::string design_name_with_current_values(const std::string& name) {
   for (std::size_t at = 0; at < name.size();) {
     const std::size_t end = std::max(at + 1, std::min(name.find_first_of(" ,", at), name.size()));
     const std::string_view word = std::string_view{name}.substr(at, end - at);
-    const auto* removed = std::ranges::find(kRemovedValues, word, &RemovedValue::before);
+    const auto removed = std::ranges::find(kRemovedValues, word, &RemovedValue::before);
     result += removed == kRemovedValues.end() ? word : removed->now;
     at = end;
   }

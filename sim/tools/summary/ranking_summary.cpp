@@ -283,7 +283,7 @@ class RankingWriter {
     for (const std::size_t d : group.order) {
       for (const auto& entry : r_.points[d].values) {
         const auto has_it = [&](std::size_t other) {
-          return std::ranges::count(r_.points[other].values, entry) > 0;
+          return std::ranges::contains(r_.points[other].values, entry);
         };
         if (entry.first != kPointName && !std::ranges::all_of(group.order, has_it))
           append_unique(settings, dotted_setting_name(entry.first));

@@ -33,9 +33,7 @@ constexpr double kNearSaturation = 0.8;
 /// The overload at which queues are assumed to fill, unless the pilot run shows a higher one.
 constexpr double kAssumedOverload = 0.1;
 
-bool is_request_latency(std::string_view metric) {
-  return metric.find("/latency_us/") != std::string_view::npos;
-}
+bool is_request_latency(std::string_view metric) { return metric.contains("/latency_us/"); }
 
 bool leaves_run_length_open(const Point& point) {
   constexpr std::array kLengthSettings{"/duration", "/warmup", "/detail", "/sample_above",
@@ -157,7 +155,7 @@ bool leaves_sampling_open(const ConfigFile& config) {
 bool is_independent_of_run_length(std::string_view metric) {
   constexpr std::array kLatencyStatistics{"/p50",  "/p90",  "/p95",           "/p99",
                                           "/p999", "/mean", "/never_fraction"};
-  if (!metric.starts_with("/metrics/") || metric.find(' ') != std::string_view::npos) return false;
+  if (!metric.starts_with("/metrics/") || metric.contains(' ')) return false;
   if (is_request_latency(metric)) {
     return std::ranges::any_of(kLatencyStatistics,
                                [&](const char* name) { return metric.ends_with(name); });

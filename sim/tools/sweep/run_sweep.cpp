@@ -49,7 +49,7 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
   // To save memory, only the first seeds keep what explains a ranking.
   std::vector<std::string> explaining = decision_metrics(config);
   for (std::string& metric : uneven_domain_metrics()) explaining.push_back(std::move(metric));
-  std::erase_if(explaining, [&](const std::string& m) { return std::ranges::count(keep, m) > 0; });
+  std::erase_if(explaining, [&](const std::string& m) { return std::ranges::contains(keep, m); });
   keep.insert(keep.end(), explaining.begin(), explaining.end());
   const auto complete = [=, &config, &options, &meter](std::size_t run, RunRecord& record) {
     if (config.points[run].replication >= kMinReplications) {
@@ -102,7 +102,7 @@ std::string how_to_remove_inherited_designs(const ConfigFile& config, const Swee
     const JsonValue* name =
         std::ranges::find(config.points, values, &Point::values)->config.find("name");
     if (name != nullptr && name->layer < 0 &&
-        std::ranges::count(config.notes.by_simplicity, name->text) > 0)
+        std::ranges::contains(config.notes.by_simplicity, name->text))
       append_unique(names, compact_json_text(*name));
   }
   if (names.empty()) return {};
@@ -245,7 +245,7 @@ class GrowingSweep {
       execute_missing_runs(all, undecided, seeds);
       if (sweep_.run_length && look == looks.begin()) record_short_run_errors(all);
       undecided = undecided_points(all, sweep_.runs, sweep_.alpha);
-      sweep_.settled = std::ranges::count(undecided, true) == 0;
+      sweep_.settled = !std::ranges::contains(undecided, true);
       if (!options_.race) undecided.assign(points_, true);
       if (!sweep_.settled && can_afford_longer_runs(seeds) &&
           needs_longer_runs(all, sweep_.runs, sweep_.alpha, errors_, seeds < looks.back()))

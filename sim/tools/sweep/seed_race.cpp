@@ -61,7 +61,7 @@ std::vector<bool> undecided_points(const ConfigFile& config, std::span<const Run
         undecided[point_of_design(config, runs, design)] = true;
     }
   }
-  if (needs_many_runs(config.rank_by) && std::ranges::count(undecided, true) > 0)
+  if (needs_many_runs(config.rank_by) && std::ranges::contains(undecided, true))
     undecided.assign(undecided.size(), true);
   return undecided;
 }

@@ -45,7 +45,7 @@ std::vector<std::string> backward_compatible_csv_metrics(const RankedSweep& rank
   const std::vector<std::string> answered = config.answer.metrics();
   const std::string first = answered.empty() ? kP99 : answered.front();
   const auto has_it = [&](const PointRuns& p) { return !p.series(first).values.empty(); };
-  if (std::ranges::count(metrics, first) == 0 &&
+  if (!std::ranges::contains(metrics, first) &&
       std::ranges::any_of(ranked.ranking.points, has_it)) {
     metrics.insert(metrics.begin(), first);
   }
@@ -94,7 +94,7 @@ Document designs_document(const RankedSweep& ranked, const Decision& decision, V
       ranked.config.show.empty() ? ranked.featured_metrics() : ranked.config.show;
   if (show == plan_comparison_metrics()) return advisor::plans_table(ranked, level);
   const auto unrequested = std::ranges::count_if(decision.metrics, [&](const std::string& m) {
-    return m != ranked.ranking.metric && std::ranges::count(show, m) == 0;
+    return m != ranked.ranking.metric && !std::ranges::contains(show, m);
   });
   const std::size_t requested =
       decision.designs.columns.size() - static_cast<std::size_t>(unrequested);
@@ -180,7 +180,7 @@ Document conclusion_document(const Decision& decision, const std::string& answer
 
 /// Empty unless the sweep compares products on a schema.
 std::string unmeasured_products_caveat(const ConfigFile& config) {
-  if (std::ranges::count(config.swept_settings(), "/product") == 0) return {};
+  if (!std::ranges::contains(config.swept_settings(), "/product")) return {};
   std::vector<std::string> names;
   for (const Point& point : config.points) {
     const JsonValue* name = point.config.find("product");
@@ -325,7 +325,7 @@ std::vector<std::string> RankedSweep::metrics() const {
       return p.mean(metric) == p.mean(kImbalanceOfAllNodes);
     };
     const bool repeated = metric == kImbalance &&
-                          std::ranges::count(all, kImbalanceOfAllNodes) > 0 &&
+                          std::ranges::contains(all, kImbalanceOfAllNodes) &&
                           std::ranges::all_of(ranking.points, same);
     if (!repeated) append_unique(all, metric);
   }

@@ -139,7 +139,7 @@ std::vector<std::string> leading_metrics_of_points_csv(const RankedSweep& ranked
   std::vector<std::string> metrics = with_released_imbalance(config.show);
   const std::string rank_by = with_released_imbalance({config.rank_by})[0];
   const bool is_shown =
-      rank_by == kImbalance && std::ranges::count(metrics, kImbalanceOfAllNodes) > 0 &&
+      rank_by == kImbalance && std::ranges::contains(metrics, kImbalanceOfAllNodes) &&
       std::ranges::none_of(ranked.sweep.runs, imbalance_omits_idle_nodes, &RunRecord::metrics);
   if (!rank_by.empty() && !is_shown) append_unique(metrics, rank_by);
   if (config.first->study() != nullptr) return metrics;
@@ -165,7 +165,7 @@ std::vector<std::string> demand_columns(const ConfigFile& config,
                                         const std::vector<std::string>& metrics) {
   std::vector<std::string> columns;
   for (const char* metric : {kPeakDemand, kDemandImbalance, kDemandIsCapped, kDemandIsUpperBound}) {
-    if (config.first->study() == nullptr && std::ranges::count(metrics, metric) == 0)
+    if (config.first->study() == nullptr && !std::ranges::contains(metrics, metric))
       columns.emplace_back(metric);
   }
   return columns;
@@ -252,7 +252,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   append_displayed_imbalance(metrics, sweep.runs);
   std::vector<std::string> last;
   for (const std::string& column : further_metrics) {
-    if (std::ranges::count(metrics, column_metric(column)) == 0)
+    if (!std::ranges::contains(metrics, column_metric(column)))
       append_unique(last, column_metric(column));
   }
   std::vector<std::string> settings = config.swept_settings();
@@ -360,9 +360,9 @@ std::string per_design_csv(const RankedSweep& ranked) {
   if (ranked.config.first->study() != nullptr) last = ranked.featured_metrics();
   if (has_any_value(ranked.sweep.runs, kPeakUtilization)) last.emplace_back(kPeakUtilization);
   if (!ranking.scorecards.empty()) append_missing_names(last, challenge_columns());
-  std::erase_if(last, [&](const std::string& m) { return std::ranges::count(metrics, m) > 0; });
+  std::erase_if(last, [&](const std::string& m) { return std::ranges::contains(metrics, m); });
   for (const std::string& m : assessed_csv_metrics(ranked)) {
-    if (std::ranges::count(last, m) == 0) append_unique(metrics, m);
+    if (!std::ranges::contains(last, m)) append_unique(metrics, m);
   }
   append_missing_names(metrics, last);
   std::vector<std::string> settings = ranked.config.swept_settings();

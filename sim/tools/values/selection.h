@@ -40,7 +40,7 @@ nlohmann::ordered_json selection_json(const Selection& selection);
 
 /// Appends a name to a list of settings or metrics, unless the list has it.
 inline void append_unique(std::vector<std::string>& names, const std::string& name) {
-  if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+  if (!std::ranges::contains(names, name)) names.push_back(name);
 }
 
 // Labels for summaries and tables.

@@ -332,7 +332,7 @@ void require_single_run_config(const ConfigFile& config, const std::string& opti
       if (setting == kPointName || setting == kChallengeName) {
         first += (setting == kPointName ? " --design " : " --challenge ") +
                  quote_for_shell(value_text(value));
-      } else if (std::ranges::count(needed, setting) > 0) {
+      } else if (std::ranges::contains(needed, setting)) {
         first += " --set " + quote_for_shell(setting + "=" + value);
       }
     }

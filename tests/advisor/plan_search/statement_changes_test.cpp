@@ -38,7 +38,7 @@ std::string work_on_statement(const ShardingPlan& plan, WorkKind kind) {
 }
 
 ::testing::AssertionResult mentions(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos
+  return text.contains(part)
              ? ::testing::AssertionSuccess()
              : ::testing::AssertionFailure() << '"' << text << "\" lacks \"" << part << '"';
 }

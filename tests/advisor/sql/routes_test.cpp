@@ -107,9 +107,8 @@ TEST_F(SqlRoutes, RefusalsAreThoseOfARealCitusAndEachHasAWorkItem) {
     EXPECT_EQ(std::ranges::any_of(plan.work, must_be_done), is_refused);
     if (is_refused) continue;
     const bool differs = !own["other fan-out"].empty();
-    EXPECT_EQ(
-        plan.reach.scatter_gather > 0 || plan.calls[0].has_cross_shard_join,
-        (own["citus"].find("32") != std::string::npos || own["route"].ends_with("join")) != differs)
+    EXPECT_EQ(plan.reach.scatter_gather > 0 || plan.calls[0].has_cross_shard_join,
+              (own["citus"].contains("32") || own["route"].ends_with("join")) != differs)
         << own["citus"];
   }
   EXPECT_GE(recorded, 66U);

@@ -1,5 +1,5 @@
 # A program outside of the project that has shardsim built as a part of its own build.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 set(URL file://${CMAKE_CURRENT_SOURCE_DIR}/../../..)

@@ -1,5 +1,5 @@
 # A project that can do without shardsim: cmake -D HOW=QUIET says nothing when it is missing.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 find_package(shardsim ${HOW})

@@ -33,7 +33,7 @@ PlacementInput changed(PlacementInput input) {
       std::ranges::any_of(members, [&](const Member& m) { return m.weight != first; });
   if (kind == Kind::join || members.size() == 1) {
     const auto id = *rc::gen::inRange(0u, 60u);
-    const bool there = std::ranges::count(members, NodeId{id}, &Member::node) > 0;
+    const bool there = std::ranges::contains(members, NodeId{id}, &Member::node);
     if (!there) members.push_back(member(id, weighted ? 2.0 : first));
   } else if (kind == Kind::reweight && weighted) {
     const auto at = *rc::gen::inRange<std::size_t>(0, members.size());
@@ -192,7 +192,7 @@ RC_GTEST_PROP(PlacementChanges, StatelessStrategiesIgnoreHistory, ()) {
   constexpr std::array<std::string_view, 7> kWithHistory{"range", "anchor",    "dx",   "memento",
                                                          "slots", "directory", "kafka"};
   for (const PlacementStrategy* s : built_in_placements()) {
-    if (std::ranges::find(kWithHistory, s->name) != kWithHistory.end()) continue;
+    if (std::ranges::contains(kWithHistory, s->name)) continue;
     const auto factory = small_factory(*s);
     const auto before = factory->build(input);
     const auto after = factory->build(following(*before, end));

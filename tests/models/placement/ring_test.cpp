@@ -34,7 +34,7 @@ ReplicaSet replicas_by_naive_walk(const PlacementInput& input, std::uint32_t vir
     for (const auto& [place, m] : tokens) {
       if (replicas.size() == std::min(input.replicas, input.membership.members.size())) break;
       if (replicas.contains(m.node)) continue;
-      if (new_racks_only && std::ranges::find(racks, m.rack) != racks.end()) continue;
+      if (new_racks_only && std::ranges::contains(racks, m.rack)) continue;
       replicas.push_back(m.node);
       racks.push_back(m.rack);
     }

@@ -90,8 +90,7 @@ TEST_P(VersionsOf, RandomOperationsMatchReferenceMap) {
       } else if (what < 999) {
         const std::vector<NodeId> keep{NodeId{0}, node, NodeId{7}};
         versions.keep_versions_only_on(record, keep);
-        std::erase_if(
-            p.held, [&](const auto& h) { return std::ranges::find(keep, h.first) == keep.end(); });
+        std::erase_if(p.held, [&](const auto& h) { return !std::ranges::contains(keep, h.first); });
       } else {
         versions.drop_versions_on_node(node);
         for (auto& [r, other] : reference) other.held.erase(node);

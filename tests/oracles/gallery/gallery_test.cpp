@@ -51,7 +51,7 @@ INSTANTIATE_TEST_SUITE_P(Every, GallerySlow, testing::ValuesIn(gallery()),
 std::vector<Selection> points_of(const std::vector<RunRecord>& runs) {
   std::vector<Selection> points;
   for (const RunRecord& r : runs) {
-    if (std::ranges::find(points, r.point) == points.end()) points.push_back(r.point);
+    if (!std::ranges::contains(points, r.point)) points.push_back(r.point);
   }
   return points;
 }

@@ -225,7 +225,7 @@ void Audit::check_read(const Request& request, const RequestedKeys& asked, const
   }
   const auto writer = written_.find(reply.version);
   if (writer == written_.end() || writer->second == kMultiKeyWrite ||
-      std::ranges::find(asked, writer->second, &RequestedKey::history) != asked.end()) {
+      std::ranges::contains(asked, writer->second, &RequestedKey::history)) {
     return;
   }
   report_violation(
@@ -502,7 +502,7 @@ void Audit::check_rebalancing(RunParts& run, const SystemReport& report) {
     if (first.since > report.rebalances[0].start) continue;
     ++keys;
     for (const HeldCopy& c : run.system.copies_of({.key = first.key})) {
-      moved_replicas += std::ranges::find(first.nodes, c.node) == first.nodes.end() ? 1 : 0;
+      moved_replicas += !std::ranges::contains(first.nodes, c.node) ? 1 : 0;
     }
   }
   double max_deviation =

@@ -76,7 +76,7 @@ std::string drive(const std::string& command, std::uint64_t seed) {
     std::ostringstream out;
     std::ostringstream err;
     const int status = run_command(call, built_in(), {.out = out, .err = err});
-    if (status < 0 || status > 3 || err.str().find("was not expected") != std::string::npos) {
+    if (status < 0 || status > 3 || err.str().contains("was not expected")) {
       return fmt::format("{}: status {}: {}", fmt::join(call, " "), status, err.str());
     }
     if (status == 1 || status == 2) return "refused";

@@ -201,8 +201,7 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
   set_data_movement(report.values, scenario, p);
   p.operations = scenario.operations();
   constexpr std::array<std::string_view, 3> kTrackedSystems{"kv_store", "orders", "time_series"};
-  p.composite_records =
-      std::ranges::find(kTrackedSystems, scenario.system().name) == kTrackedSystems.end();
+  p.composite_records = !std::ranges::contains(kTrackedSystems, scenario.system().name);
   return p;
 }
 

@@ -40,7 +40,7 @@ SystemReport report_without_storage(const System& system) {
 
 std::string find_stalled_round(RunParts run) {
   const auto is_open_round = [](const RebalanceOperation& o) {
-    return !o.finished && o.cause.find("node") == std::string::npos;
+    return !o.finished && !o.cause.contains("node");
   };
   const std::vector<RebalanceOperation> operations = report_without_storage(run.system).rebalances;
   const auto round = std::ranges::find_if(operations, is_open_round);

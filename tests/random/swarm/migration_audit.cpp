@@ -9,9 +9,8 @@ namespace shardsim::swarm {
 std::string find_wrong_operation_count(const SystemReport& report, const Guarantees& guarantees) {
   const auto changes = static_cast<std::size_t>(
       std::ranges::count_if(report.rebalances, [&](const RebalanceOperation& o) {
-        const bool is_round =
-            guarantees.plans_periodically && o.cause.find("node") == std::string::npos;
-        return !is_round && o.cause.find("rebuilt") == std::string::npos;
+        const bool is_round = guarantees.plans_periodically && !o.cause.contains("node");
+        return !is_round && !o.cause.contains("rebuilt");
       }));
   if (guarantees.replaces ? changes >= guarantees.changes : changes == guarantees.changes)
     return {};

@@ -30,8 +30,7 @@ JsonValue& at(JsonValue& root, const Path& path) { return at(root, path, path.si
 void collect_paths(const JsonValue& v, const Path& here, std::vector<Path>& all) {
   const std::size_t n = v.is_object() ? v.members.size() : v.elements.size();
   for (std::size_t i = 0; i < n; ++i) {
-    const bool fixed = here.empty() && std::ranges::find(kRequiredSettings, v.members[i].first) !=
-                                           kRequiredSettings.end();
+    const bool fixed = here.empty() && std::ranges::contains(kRequiredSettings, v.members[i].first);
     if (fixed) continue;
     Path path = here;
     path.push_back(i);

@@ -168,7 +168,7 @@ std::string StorageAudit::find_wrong_rebuild(const Service& store,
   double rounding = 0;
   for (const RebalanceOperation& o : report.rebalances) {
     // Any other operation changes what the disks hold.
-    if (o.cause.find("rebuilt") == std::string::npos) return {};
+    if (!o.cause.contains("rebuilt")) return {};
     rebuilt += static_cast<double>(o.bytes_moved.count);
     rounding += static_cast<double>(o.chunks);
   }

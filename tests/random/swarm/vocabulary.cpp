@@ -231,11 +231,11 @@ bool use_product(Plan& p, Draws& d) {
   p.set("/store/replication/election_timeout_min", "\"150ms\"");
   p.set("/store/replication/election_timeout_max", "\"300ms\"");
   p.set("/store/replication/lease", "\"200ms\"");
-  if (std::ranges::count(product.facts, "\"dedicated\"", &ProductFact::value) > 0)
+  if (std::ranges::contains(product.facts, "\"dedicated\"", &ProductFact::value))
     p.use_replica_sets();
   // A subrequest for each of the default partitions would make one run take minutes.
   if (p.placement == "bounded_load" &&
-      std::ranges::count(product.facts, "\"per_partition\"", &ProductFact::value) > 0)
+      std::ranges::contains(product.facts, "\"per_partition\"", &ProductFact::value))
     p.set("/store/placement/partitions", "128");
   return true;
 }

@@ -165,7 +165,7 @@ RC_GTEST_PROP(JsonFile, RandomInputGivesOnlyLocatedErrors, ()) {
       rc::gen::elementOf(std::string("{}[]\",:/*\\n\n u\t01-.eEtrufalsn\xC3\xA4\xFF")));
   for (const std::string& message : parse_errors(text)) {
     RC_ASSERT(message.starts_with("c.json:"));
-    RC_ASSERT(message.find("json.exception") == std::string::npos);
+    RC_ASSERT(!message.contains("json.exception"));
   }
 }
 

@@ -28,7 +28,7 @@ std::vector<std::size_t> spread_over_domains(const std::vector<std::size_t>& ord
   std::vector<std::size_t> on;
   for (int round = 1; on.size() < rules.copies; ++round) {
     for (const std::size_t node : order) {
-      if (on.size() == rules.copies || std::ranges::find(on, node) != on.end()) continue;
+      if (on.size() == rules.copies || std::ranges::contains(on, node)) continue;
       const auto there = std::ranges::count_if(
           on, [&](std::size_t other) { return rules.places[other] == rules.places[node]; });
       if (there < round) on.push_back(node);
@@ -65,7 +65,7 @@ Mean reference_imbalance(const Popularity& p, const std::vector<double>& weights
           for (const std::uint64_t b : {bits.a, bits.b}) {
             const auto at = std::ranges::upper_bound(cumulative, uniform_unit_interval(b) * weight);
             const auto node = static_cast<std::size_t>(at - cumulative.begin());
-            if (std::ranges::find(order, node) == order.end()) order.push_back(node);
+            if (!std::ranges::contains(order, node)) order.push_back(node);
           }
         }
         order.resize(length);  // nodes are drawn in pairs, so there may be one too many

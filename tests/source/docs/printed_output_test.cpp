@@ -69,7 +69,7 @@ std::string wrap_long_lines(const std::string& printed) {
   std::string all;
   std::istringstream lines{printed};
   for (std::string line; std::getline(lines, line);) {
-    const bool text = line.find("  ") == std::string::npos;
+    const bool text = !line.contains("  ");
     all += (text && display_width(line) > kWidth ? wrap_text(line, kWidth, 0) : line) + "\n";
   }
   return all;

@@ -33,7 +33,7 @@ bool part_of_name(char c) { return c == '_' || std::isalnum(static_cast<unsigned
 /// text.
 std::string_view objection(std::string_view path, std::string_view before, std::string_view name,
                            std::string_view rest) {
-  if (std::ranges::count(kForbidden, name) > 0) return "differs from run to run";
+  if (std::ranges::contains(kForbidden, name)) return "differs from run to run";
   if (name == "steady_clock" && !may_measure_time(path)) return "differs from run to run";
   if (name == "rand" && rest.starts_with('(')) return "has hidden global state";
   if (name == "strtod" || name == "stod" || name == "atof")

@@ -79,7 +79,7 @@ Complaints includes_against_layers(const std::vector<SourceFile>& files) {
       const bool is_allowed =
           to &&
           (to->layer == from->layer ? to->folder <= from->folder
-                                    : std::ranges::count(from->layer->uses, to->layer->name) > 0);
+                                    : std::ranges::contains(from->layer->uses, to->layer->name));
       if (!is_allowed)
         complaints.push_back(fmt::format("{} may not include {}", file.path, included(line)));
     }

@@ -16,7 +16,7 @@ Complaints headers_not_first(const std::vector<SourceFile>& files) {
   for (const SourceFile& file : files) {
     if (!file.path.ends_with(".cpp")) continue;
     const std::string own = file.path.substr(0, file.path.size() - 4) + ".h";
-    if (std::ranges::find(files, own, &SourceFile::path) == files.end()) continue;
+    if (!std::ranges::contains(files, own, &SourceFile::path)) continue;
     const std::vector<std::string> lines = lines_of(file.text);
     const auto first = std::ranges::find_if(
         lines, [](const std::string& line) { return !included(line).empty(); });

@@ -16,7 +16,7 @@ Complaints callers_outside_runs(const std::vector<SourceFile>& files) {
     const bool is_command =
         file.path.starts_with("sim/tools/") || file.path.starts_with("advisor/");
     if (is_command && !file.path.starts_with("sim/tools/runs/") &&
-        file.text.find("run_scenario(") != std::string::npos)
+        file.text.contains("run_scenario("))
       callers.push_back(file.path);
   }
   return callers;

@@ -24,7 +24,7 @@ inline std::string errors_of(const std::string& config, Settings settings = {}) 
 }
 
 inline bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 }  // namespace shardsim::products_test

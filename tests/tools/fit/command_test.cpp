@@ -25,9 +25,7 @@ std::string orders(const std::string& header = "placed_at,customer_id,bytes\n") 
   return text;
 }
 
-bool has(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
+bool has(const std::string& text, const std::string& part) { return text.contains(part); }
 
 TEST(Fit, WritesAConfigWhoseRunRanksShardKeys) {
   const InFreshFolder folder{"fit_orders"};

@@ -22,9 +22,7 @@
 namespace shardsim {
 namespace {
 
-bool says(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
+bool says(const std::string& text, const std::string& part) { return text.contains(part); }
 
 /// An analytic M/M/1 queue plus a network round trip.
 struct Queue {

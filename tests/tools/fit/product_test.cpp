@@ -77,7 +77,7 @@ TEST(FitProduct, OmitsTheKeysThatTheProductCannotExpress) {
   const InFreshFolder folder{"fit_product_keys"};
   for (const DatabaseProduct& product : database_products()) {
     const std::string name{product.name};
-    if (product.refused_systems.find("table") != std::string_view::npos) continue;
+    if (product.refused_systems.contains("table")) continue;
     const std::string screen =
         fit_text(skewed_room_log(), {"--system", "table", "--product", name, "--rate", "1k/s"});
     ASSERT_TRUE(shows(screen, {"Wrote"})) << name;

@@ -16,9 +16,7 @@
 namespace shardsim {
 namespace {
 
-bool holds(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
+bool holds(const std::string& text, const std::string& part) { return text.contains(part); }
 
 /// A write-ahead log with a constant flush time. Writes must arrive in time order.
 class Log {

@@ -81,7 +81,7 @@ TEST(TableFit, ValuesAreAnonymizedUnlessNamesAreAskedFor) {
   for (const std::vector<std::string>& options :
        {std::vector<std::string>{}, {"--replay"}, {"--names"}}) {
     fit_text(ride_log(), options);
-    EXPECT_EQ(read_entire_file("fitted.json").find("driver0") != std::string::npos,
+    EXPECT_EQ(read_entire_file("fitted.json").contains("driver0"),
               options == std::vector<std::string>{"--names"});
   }
 }

@@ -29,9 +29,7 @@ constexpr const char* kFixedMap =
 /// Never replies, and has a child of its own.
 constexpr const char* kHangs = "sleep 60 & echo $! >> pids; echo > hanging; wait";
 
-bool contains_text(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
+bool contains_text(const std::string& text, const std::string& part) { return text.contains(part); }
 
 template <class Condition>
 bool becomes_true(const Condition& condition) {

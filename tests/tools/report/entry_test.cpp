@@ -22,7 +22,7 @@ TEST(BareList, HasARunnableNameForEveryScenarioBelowItsSystem) {
   for (std::string line; std::getline(lines, line);) {
     const std::string word = line.substr(0, line.find(' '));
     if (word.ends_with(':')) folder = word.substr(0, word.size() - 1);
-    if (line.find("  ") == std::string::npos) continue;
+    if (!line.contains("  ")) continue;
     const std::filesystem::path path = resolve_config_path(word);
     EXPECT_EQ(path.parent_path().filename(), folder) << word;
     paths.insert(path.string());

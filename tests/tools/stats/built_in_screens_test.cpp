@@ -47,11 +47,10 @@ std::vector<std::string> table_defects(const DataTable& table, std::size_t metri
     if (varies && !columns.insert(cells).second) defects.push_back("duplicate column " + title);
   }
   const std::string drawn = screen_of(Document{}.table(table));
-  if (drawn.find("\n\n") != std::string::npos) defects.emplace_back("wraps");
+  if (drawn.contains("\n\n")) defects.emplace_back("wraps");
   for (const std::string& line : lines_of_screen(drawn)) {
     if (display_width(line) > 80) defects.push_back("too wide: " + line);
-    if (line.find("…") != std::string::npos && line.find("… and ") == std::string::npos)
-      defects.push_back("truncated: " + line);
+    if (line.contains("…") && !line.contains("… and ")) defects.push_back("truncated: " + line);
   }
   return defects;
 }

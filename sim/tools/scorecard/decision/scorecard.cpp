@@ -248,7 +248,7 @@ std::vector<Scorecard> scorecards_of(std::span<const RunRecord> runs,
   std::vector<Scorecard> cards;
   for (const RunRecord& run : runs) {
     Selection conditions = run.point;
-    std::erase_if(conditions, [&](auto& v) { return std::ranges::count(settings, v.first) == 0; });
+    std::erase_if(conditions, [&](auto& v) { return !std::ranges::contains(settings, v.first); });
     Scorecard& card = element_with(cards, &Scorecard::conditions, std::move(conditions));
     const std::string challenge = challenge_of(run);
     append_unique(card.challenges, challenge);

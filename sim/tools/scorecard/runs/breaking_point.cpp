@@ -72,7 +72,7 @@ class BreakingPointSearch {
   void try_batches(const UsualBatch& batch, std::vector<std::size_t> first,
                    BreakingPoint& point) const {
     for (std::size_t c = 0; c < design_.cells.size(); ++c) {
-      if (design_.cells[c].is_applicable && std::ranges::count(first, c) == 0) first.push_back(c);
+      if (design_.cells[c].is_applicable && !std::ranges::contains(first, c)) first.push_back(c);
     }
     AxisOutcomes trials = trials_with([&batch](double records) {
       return std::vector{fmt::format("{}={}", batch.pointer, records)};
@@ -202,7 +202,7 @@ std::optional<BreakingPoint> find_breaking_point(const ConfigFile& config, const
   }
   point.is_lower_bound =
       std::ranges::all_of(highest, &BreakingPointSearch::HighestStrength::is_lower_bound);
-  if (std::ranges::count(point.strengths, 0.0, &ChallengeStrength::value) > 0)
+  if (std::ranges::contains(point.strengths, 0.0, &ChallengeStrength::value))
     point.strengths.clear();
   if (point.strengths.empty() && point.cores == 0 && point.write_batch == 0) return {};
   return point;

@@ -41,7 +41,7 @@ class ScorecardRuns {
     for (std::size_t run = 0; run < points.size(); ++run) {
       Selection conditions = points[run];
       std::erase_if(conditions,
-                    [&](const auto& v) { return std::ranges::count(settings, v.first) == 0; });
+                    [&](const auto& v) { return !std::ranges::contains(settings, v.first); });
       std::vector<Runs>& designs = all[conditions];
       if (designs.empty() || design_of(designs.back()[0]) != design_of(run)) designs.emplace_back();
       designs.back().push_back(run);
@@ -91,7 +91,7 @@ class ScorecardRuns {
     execute(in_challenge(runs, kNormalChallenge));
     Runs further = without_designs_that_fail_normal(runs);
     for (const std::size_t run : runs) {
-      if (records_.contains(run) || std::ranges::count(further, run) > 0) continue;
+      if (records_.contains(run) || std::ranges::contains(further, run)) continue;
       records_[run] = {.point = config_.points[run].values, .seed = config_.points[run].seed};
     }
     std::erase_if(further, [this](std::size_t run) { return records_.contains(run); });

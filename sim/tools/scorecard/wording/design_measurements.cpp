@@ -102,7 +102,7 @@ std::string measurements_legend(const std::vector<MeasurementRow>& rows) {
   MoveCauses causes;
   for (const MeasurementRow& row : rows) {
     if (row.metric == kP99) parts.emplace_back("p99, imbalance and CPU are under normal load");
-    if (std::ranges::count(kTimedMoves, row.metric, &TimedMove::time) > 0)
+    if (std::ranges::contains(kTimedMoves, row.metric, &TimedMove::time))
       append_unique(parts, "times of moves are estimates");
     for (const ScorecardMeasurement& m : row.designs) causes.add(m.causes);
   }

@@ -91,7 +91,7 @@ class PriceWriter {
       if (harm.kind == HarmKind::failed_requests && is_rate_limited()) continue;
       const auto has_it = [&](const ScorecardCell& cell) {
         return cell.point &&
-               std::ranges::count(r_.harms[*cell.point], harm.metric, &Harm::metric) > 0;
+               std::ranges::contains(r_.harms[*cell.point], harm.metric, &Harm::metric);
       };
       if ((harm.kind == HarmKind::stale_reads) == of_stale_reads &&
           std::ranges::any_of(design_.cells, has_it))

@@ -170,7 +170,7 @@ class ScorecardGrids {
                 const std::function<GridCell(const ScorecardCell&)>& cell_of) const {
     std::vector<std::size_t> challenges(card_.challenges.size());
     std::iota(challenges.begin(), challenges.end(), std::size_t{0});
-    std::erase_if(challenges, [&](std::size_t c) { return std::ranges::count(omitted, c) > 0; });
+    std::erase_if(challenges, [&](std::size_t c) { return std::ranges::contains(omitted, c); });
     TextGrid rows{{{corner + (text_.title().empty() ? "" : ", " + text_.title()), Ink::dim}}};
     for (const std::size_t c : challenges) rows[0].push_back({card_.challenges[c], Ink::bold});
     for (const std::size_t d : designs_by_simplicity(card_)) {

@@ -30,7 +30,7 @@ std::string headroom_text(const ScorecardCell& cell) {
 /// Has no leaders if no designs compete.
 Contest contest_of_point(const Ranking& ranking, std::size_t point) {
   for (const RankedGroup& group : ranking.groups) {
-    if (!ranking.conditions_only && std::ranges::count(group.order, point) > 0)
+    if (!ranking.conditions_only && std::ranges::contains(group.order, point))
       return group.comparison_that_decided_winner();
   }
   return {};
@@ -403,7 +403,7 @@ std::string ScorecardText::best_by_metric_line() const {
       const std::optional<std::size_t> point = card_.designs[d].cells[c].point;
       if (!point || r_.flags[*point] != DesignFlag::none) continue;
       const Contest contest = contest_of_point(r_, *point);
-      if (!contest.leaders.empty() && std::ranges::count(contest.leaders, *point) == 0) continue;
+      if (!contest.leaders.empty() && !std::ranges::contains(contest.leaders, *point)) continue;
       leaders.push_back(d);
       is_tie = !contest.leaders.empty() && contest.result == Contest::Result::tie;
     }
@@ -539,7 +539,7 @@ RankingLines scorecard_lines(const Ranking& ranking, VerdictForm form) {
     const std::string prefix = text.title().empty() ? "" : "[" + text.title() + "] ";
     std::vector<RankingLine> lines;
     for (const std::string& line : text.verdict(form)) {
-      if (std::ranges::count(ranking.criteria.notes.lines, line) == 0)
+      if (!std::ranges::contains(ranking.criteria.notes.lines, line))
         lines.push_back({RankingLine::Kind::verdict, line});
     }
     // The price follows the line that names its design, or the reasons for that choice.
