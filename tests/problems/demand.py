@@ -113,6 +113,13 @@ class PlainRun(CommandTest):
         self.assertNotIn("key_rate", demand["resources"])
         self.assertEqual((demand["resource"], demand["is_lower_bound"]), ("cpu", 0))
 
+    def test_max_throughput_keeps_the_hottest_key_within_its_rate_limit(self):
+        """A third of the requests go to one key, which may have 150/s. The burst allowance outlasts a trial."""
+        for events in ([], [{"at": "1s", "slow": [0], "factor": 1.1}]):
+            found = json.loads(self.say("capacity", PLAIN, "--json", "--quick", "--seeds=1", events=events,
+                                        **{"store.limits.key_rate_limit": 150}))
+            self.assert_within(found["strategies"][0]["rate_per_s"]["value"], 450, 0.15)
+
     def test_load_aware_replicas_on_unequal_nodes_give_an_upper_bound(self):
         aware = {"replicas": 3, "store.replication.replica_choice": "least_outstanding", "rate": "30k"}
         self.assertEqual(self.demand(**aware)["is_upper_bound"], 0)

@@ -24,7 +24,7 @@ namespace {
 constexpr double kIdleUtilization = 0.03;
 
 bool has_errors_without_load(const LoadOutcome& failed, double max_demand) {
-  return std::ranges::count(failed.failed_checks, DesignCheck::errors) > 0 &&
+  return std::ranges::contains(failed.failed_checks, DesignCheck::errors) &&
          failed.needs.highest_load().demand < max_demand;
 }
 
@@ -45,9 +45,8 @@ bool fails_on_any_cluster(const LoadOutcome& failed, const Spare& spare) {
 }
 
 bool bounds_latency(std::span<const Expectation> slo) {
-  return std::ranges::any_of(slo, [](const Expectation& part) {
-    return part.metric.find("/latency_us/") != std::string::npos;
-  });
+  return std::ranges::any_of(
+      slo, [](const Expectation& part) { return part.metric.contains("/latency_us/"); });
 }
 
 }  // namespace
@@ -68,7 +67,7 @@ MetricValues DesignTrials::measure(const Scenario& scenario, RunOptions options,
 }
 
 bool DesignTrials::is_waived(DesignCheck check) const {
-  return std::ranges::count(terms_.waived, check) > 0;
+  return std::ranges::contains(terms_.waived, check);
 }
 
 LoadOutcome DesignTrials::judged(MetricValues run, double rate) const {
@@ -82,6 +81,13 @@ LoadOutcome DesignTrials::judged(MetricValues run, double rate) const {
         outcome.needs.demand[ResourceKind::memory_space] = 0;
   }
   outcome.fails_at_any_load = outcome.fails_at_any_load && terms_.waived.empty();
+  // A rate limit's burst allowance can outlast a trial, which then sees no throttled request. A
+  // challenge's verdict has judged its limits already.
+  const ResourceDescription& limit = description_of(ResourceKind::key_rate);
+  if (outcome.passes() && outcome.metrics->challenge() == nullptr &&
+      (*outcome.metrics)[limit.utilization] > 1 && !is_waived(DesignCheck::errors) &&
+      std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
+    outcome.failure = limit.phrase() + " is saturated";
   return outcome;
 }
 
@@ -239,12 +245,6 @@ LoadOutcome DesignTrials::run_planned(const TrialPoint& point, const TrialEffort
                                         .early_failure = &early},
                                        effort.measures_overload),
                                point.rate);
-  // A rate limit's burst allowance can outlast a trial, which then sees no throttled request.
-  const ResourceDescription& limit = description_of(ResourceKind::key_rate);
-  if (outcome.passes() && (*outcome.metrics)[limit.utilization] > 1 &&
-      !is_waived(DesignCheck::errors) &&
-      std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
-    outcome.failure = limit.phrase() + " is saturated";
   if (outcome.passes() && can_run_confirm(demand))
     add_errors_of_bursts(point, demand, seconds(planned.window()), outcome);
   outcome.is_short = shape.is_brief;
