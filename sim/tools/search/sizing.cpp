@@ -50,7 +50,7 @@ class ClusterSizer {
 
   bool is_limited_by_caches(const LoadOutcome& failed) const {
     return caches_goal_.usage_of(failed) > 1 &&
-           std::ranges::count(caches_goal_.only, failed.needs.highest().resource) > 0;
+           std::ranges::contains(caches_goal_.only, failed.needs.highest().resource);
   }
 
   /// The default count of caches grows with the nodes, so more are added only once those suffice.
@@ -84,12 +84,52 @@ class ClusterSizer {
     return found.passed.has_value();
   }
 
+  /// Further nodes can do harm, as when each request waits for all of them. If this trial fails
+  /// although it has headroom, returns the largest smaller size that passed its checks; else 0.
+  double size_before_harm(const LoadOutcome& failed) const {
+    if (failed.passes() || failed.invalid || goal_.usage_of(failed) > 1) return 0;
+    const auto test = std::ranges::find(p_.challenges, failed.challenge) - p_.challenges.begin();
+    double size = 0;
+    for (const LoadOutcome* trial : trials_->known(static_cast<std::size_t>(test))) {
+      if (trial->passes() && !trial->is_skipped && trial->load < failed.load)
+        size = std::max(size, trial->load);
+    }
+    return size;
+  }
+
+  /// A failure normally rules out all smaller sizes. If it may be due to too many nodes, those
+  /// sizes are searched first, below a ceiling that bisects them.
+  Bracket search_nodes(double min, double max, const std::vector<std::size_t>& tests) {
+    const auto search_up_to = [&](double ceiling, const SearchGoal& goal) {
+      SearchAxis axis = count_axis(min, ceiling, unit_, p_.tolerance);
+      axis.last_resort = p_.cluster.nodes;
+      return find_limit(axis, goal, tests, *trials_);
+    };
+    SearchGoal until_harm = goal_;
+    until_harm.ends_search = [this](const LoadOutcome& failed) {
+      return size_before_harm(failed) > 0 || (goal_.ends_search && goal_.ends_search(failed));
+    };
+    Bracket found = search_up_to(max, until_harm);
+    if (found.passed || !found.failed || size_before_harm(*found.failed) == 0) return found;
+    double too_few = size_before_harm(*found.failed);
+    double too_many = found.failed->load;
+    while (too_many > too_few * (1 + p_.tolerance) + 2 * unit_) {
+      const double middle = round_up_to_whole_shards(std::sqrt(too_few * too_many), unit_);
+      found = search_up_to(middle, until_harm);
+      if (found.passed) return found;
+      if (found.failed && size_before_harm(*found.failed) > 0) {
+        too_many = found.failed->load;
+      } else {
+        too_few = middle;
+      }
+    }
+    return search_up_to(max, goal_);
+  }
+
   Bracket fewest_nodes(double min, const std::vector<std::size_t>& tests) {
     const double max = std::max(min, std::floor(p_.max_nodes / unit_) * unit_);
     for (;;) {
-      SearchAxis axis = count_axis(min, max, unit_, p_.tolerance);
-      axis.last_resort = p_.cluster.nodes;
-      Bracket found = find_limit(axis, goal_, tests, *trials_);
+      Bracket found = search_nodes(min, max, tests);
       if (found.passed || !found.failed || !goal_.ends_search ||
           !goal_.ends_search(*found.failed) || !add_caches(*found.failed, found.failed_test))
         return found;
