@@ -224,6 +224,10 @@ if(TARGET shardsim_cli)
   add_test(NAME random.QuickAndAlternativesAgreeWithFullScorecards
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/recommendations.py $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6)
   set_tests_properties(random.QuickAndAlternativesAgreeWithFullScorecards PROPERTIES LABELS slow TIMEOUT 1200)
+  # In this seed, only the posts of the largest account make requests fail.
+  add_test(NAME random.SearchesAgreeOnRarePosts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/agreement.py
+                                                        $<TARGET_FILE:shardsim_cli> --seeds 17)
+  set_tests_properties(random.SearchesAgreeOnRarePosts PROPERTIES LABELS slow TIMEOUT 600)
   add_test(NAME oracles.MaxThroughputHoldsInLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/max_throughput.py
                                                              $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 7 11 29 84 1006 1021 1059 2019 10000 10002)
   set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 600)

@@ -33,9 +33,12 @@ PostClasses::PostClasses(const SocialGraph& graph, const Popularity& popularity,
   if (popularity.groups.empty()) return;
   const auto authors = static_cast<std::uint64_t>(popularity.key_count);
   while (bounds_.back() < authors && graph.followers(bounds_.back()) >= kMinFollowers) {
-    const std::uint64_t half = graph.followers(bounds_.back()) / 2;
+    // A trial tests a class by one of its posts. If only the very largest posts do harm, a wide
+    // first class would hide them behind a smaller one.
+    const std::uint64_t most = graph.followers(bounds_.back());
+    const std::uint64_t next_most = bounds_.size() == 1 ? most - most / 10 : most / 2;
     bounds_.push_back(first_author_where(bounds_.back(), authors, [&](std::uint64_t author) {
-      return graph.followers(author) <= half;
+      return graph.followers(author) <= next_most;
     }));
   }
 }

@@ -11,7 +11,8 @@
 namespace shardsim {
 
 /// Divides the authors with many followers into classes whose posts cost the same within a factor
-/// of two. The largest posts are rare, so a measurement has to sample them separately.
+/// of two, and within 10% in the first class. The largest posts are rare, so a measurement has to
+/// sample them separately.
 class PostClasses {
  public:
   /// Authors are ranked as in `popularity`, which may have no groups; then there are no classes.

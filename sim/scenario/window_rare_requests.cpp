@@ -17,6 +17,9 @@ namespace {
 constexpr double kShareOfTimeInTail = 0.01;
 /// A window that expects this many requests has none in under 1% of the runs.
 constexpr double kEnoughRequests = 5;
+/// The estimate of a burst's errors omits imbalance and chance. In six feeds of 4 to 24 nodes,
+/// simulated bursts caused 0.9 to 2.3 times as many.
+constexpr double kBurstErrorMargin = 1.5;
 
 double mean_cpu_s(const RequestDemand& demand) {
   double sum = 0;
@@ -66,7 +69,8 @@ WindowRareRequests rare_requests_of_window(const Scenario& scenario, const Workl
     busy_share += busy;
     // Requests fail while the queue is longer than the timeout.
     failing_share += busy * std::max(1 - seconds(scenario.clients.timeout) / c.burst_s, 0.0);
-    if (busy_share < kShareOfTimeInTail && failing_share < kUsualFailures) continue;
+    if (busy_share < kShareOfTimeInTail && kBurstErrorMargin * failing_share < kUsualFailures)
+      continue;
     const auto burst = c.is_expected_among(requests) ? std::nullopt : std::optional{i};
     return {std::move(classes), burst};
   }
