@@ -18,7 +18,7 @@ def compile_standalone_binary(root: Path) -> Path:
         except (OSError, subprocess.CalledProcessError) as error:
             raise SystemExit(
                 f"shardsim: the binary can't be compiled: {error}\n"
-                "docs/install.md lists the dependencies; on Debian, `cmake/install_packages run` installs the libraries."
+                "See docs/install.md; on Debian, `cmake/install_packages run` installs the libraries."
             ) from None
     return root / "build/package/standalone/shardsim"
 

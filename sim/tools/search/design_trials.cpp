@@ -81,13 +81,6 @@ LoadOutcome DesignTrials::judged(MetricValues run, double rate) const {
         outcome.needs.demand[ResourceKind::memory_space] = 0;
   }
   outcome.fails_at_any_load = outcome.fails_at_any_load && terms_.waived.empty();
-  // A rate limit's burst allowance can outlast a trial, which then sees no throttled request. A
-  // challenge's verdict has judged its limits already.
-  const ResourceDescription& limit = description_of(ResourceKind::key_rate);
-  if (outcome.passes() && outcome.metrics->challenge() == nullptr &&
-      (*outcome.metrics)[limit.utilization] > 1 && !is_waived(DesignCheck::errors) &&
-      std::ranges::none_of(terms_.slo, is_error_rate, slo_metric))
-    outcome.failure = limit.phrase() + " is saturated";
   return outcome;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/limit_usage.h"
 #include "sim/scenario/run.h"
@@ -14,6 +15,12 @@
 namespace shardsim {
 
 namespace {
+
+bool states_allowed_errors(std::span<const MeasuredBound> slo) {
+  return std::ranges::any_of(slo, [](const MeasuredBound& bound) {
+    return bound.metric == kChallengeErrors || is_error_rate(bound.metric);
+  });
+}
 
 /// The verdict of a run of a stated length, in the form in which a cell stores its own.
 ChallengeOutcome judged_outcome_of(const MetricValues& metrics, std::span<const Expectation> slo) {
@@ -66,6 +73,12 @@ LoadOutcome outcome_of_run(MetricValues run, double value, std::span<const Expec
     if (bound.is_upper && is_storage_imbalance_metric(bound.metric) &&
         dimension_of_metric(bound.metric) == Dimension::bytes)
       trial.space_usage = std::fmax(trial.space_usage, bound.usage());
+  }
+  // A rate limit's burst allowance can outlast a trial, which then sees no throttled request.
+  const ResourceDescription& rate_limit = description_of(ResourceKind::key_rate);
+  if (trial.passes() && run[rate_limit.utilization] > 1 && !states_allowed_errors(cell.bounds)) {
+    trial.failure = rate_limit.phrase() + " is saturated";
+    trial.failed_checks = {DesignCheck::errors};
   }
   // An overload has stopped the run before its window.
   const bool is_unmeasured = std::isnan(cell.peak_utilization);
