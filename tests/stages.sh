@@ -153,7 +153,9 @@ run_stage() {
     return 0
   fi
   mapfile -t not_run < <(sed -nE 's/^\s+[0-9]+ - (.+) \(Skipped\)$/\1/p' "$log")
-  if read -r bad total < <(sed -nE 's/^.*tests passed, ([0-9]+) tests? failed out of ([0-9]+)$/\1 \2/p' "$log"); then
+  # ctest omits the count of failures if there are none.
+  if read -r total bad < <(sed -nE 's/^.*tests passed(, ([0-9]+) tests? failed)? out of ([0-9]+)$/\3 \2/p' "$log"); then
+    bad=${bad:-0}
     [[ $status -eq 0 || $bad -gt 0 ]] || bad=1 total=$((total + 1))
   else
     total=1 bad=$((status != 0))
