@@ -33,8 +33,8 @@ PostClasses::PostClasses(const SocialGraph& graph, const Popularity& popularity,
   if (popularity.groups.empty()) return;
   const auto authors = static_cast<std::uint64_t>(popularity.key_count);
   while (bounds_.back() < authors && graph.followers(bounds_.back()) >= kMinFollowers) {
-    // A trial tests a class by one of its posts. If only the very largest posts do harm, a wide
-    // first class would hide them behind a smaller one.
+    // A trial simulates one random post of a class. The first class is narrow, so that this post
+    // is about as large as the largest, which may be the only one that causes timeouts.
     const std::uint64_t most = graph.followers(bounds_.back());
     const std::uint64_t next_most = bounds_.size() == 1 ? most - most / 10 : most / 2;
     bounds_.push_back(first_author_where(bounds_.back(), authors, [&](std::uint64_t author) {

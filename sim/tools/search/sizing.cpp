@@ -97,8 +97,8 @@ class ClusterSizer {
     return size;
   }
 
-  /// A failure normally rules out all smaller sizes. If it may be due to too many nodes, those
-  /// sizes are searched first, below a ceiling that bisects them.
+  /// A failure normally rules out all smaller sizes. If too many nodes may have caused it, this
+  /// bisects between the failed size and the largest smaller one that passed its checks.
   Bracket search_nodes(double min, double max, const std::vector<std::size_t>& tests) {
     const auto search_up_to = [&](double ceiling, const SearchGoal& goal) {
       SearchAxis axis = count_axis(min, ceiling, unit_, p_.tolerance);
