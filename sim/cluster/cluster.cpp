@@ -47,6 +47,9 @@ Cluster::Cluster(Simulation& simulation, const ClusterConfig& config, std::uint6
   counters_.add(network_.counters());
   counters_.add_without_warmup_reset([this] { return std::as_writable_bytes(work_.all()); });
   counters_.call_when_warmup_ends([this] { std::ranges::fill(work_.all(), OfferedWork{}); });
+  counters_.add_without_warmup_reset(
+      [this] { return std::as_writable_bytes(by_operation_.all()); });
+  counters_.call_when_warmup_ends([this] { std::ranges::fill(by_operation_.all(), 0); });
   for (std::uint32_t i = 0; i < config.nodes; ++i) add_node();
   waits_ = std::make_unique<WaitLog>(*this);
   network_.attach(*waits_);
@@ -146,6 +149,7 @@ NodeId Cluster::add_node(std::uint32_t vacated) {
   if (waits_) nodes_.back()->attach(*waits_);
   if (spans_ != nullptr) nodes_.back()->enable_tracing(*spans_);
   node_faults_.add_node();
+  by_operation_.add_node();
   is_out_of_service_.push_back(0);
   silent_since_.push_back(kStart);
   suspected_from_.push_back(kNever);

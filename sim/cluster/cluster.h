@@ -83,6 +83,13 @@ class Cluster {
   /// Since the end of the warm-up.
   WorkCounters& work() { return work_; }
   const WorkCounters& work() const { return work_; }
+  void count_requests_of(std::size_t operations) { by_operation_.start(operations, size()); }
+  const RequestsByOperation& requests_by_operation() const { return by_operation_; }
+  /// Counts a replica request that has arrived at a node.
+  void count_request(NodeId node, WorkOrigin origin) {
+    nodes_[node.index()]->count_request();
+    by_operation_.count(origin, node);
+  }
   std::size_t size() const { return nodes_.size(); }
   /// A node, router or cache. size() counts only the nodes.
   Node& operator[](NodeId id) { return machine_with_id(nodes_, router_nodes_, cache_nodes_, id); }
@@ -211,6 +218,7 @@ class Cluster {
   RandomStream pause_random_;
   RunCounters counters_;
   WorkCounters work_;
+  RequestsByOperation by_operation_;
   Topology topology_;
   Nodes nodes_;
   NodeFaults node_faults_;

@@ -2,6 +2,7 @@
 // What the nodes' CPU time is spent on, and for whom.
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string_view>
@@ -69,6 +70,28 @@ class WorkCounters {
  private:
   std::vector<OfferedWork> by_origin_ =
       std::vector<OfferedWork>(work_origin_of(OperationId{UINT8_MAX}) + 1);
+};
+
+/// The replica requests that each operation has sent to each node.
+class RequestsByOperation {
+ public:
+  /// Nothing is counted before this call.
+  void start(std::size_t operations, std::size_t nodes) {
+    origins_ = work_origin_of(OperationId{0}) + operations;
+    counts_.assign(origins_ * nodes, 0);
+  }
+  void add_node() { counts_.resize(counts_.size() + origins_); }
+  void count(WorkOrigin origin, NodeId node) {
+    if (origin < origins_) ++counts_[node.index() * origins_ + origin];
+  }
+  std::uint64_t of(OperationId operation, NodeId node) const {
+    return counts_[node.index() * origins_ + work_origin_of(operation)];
+  }
+  std::span<std::uint64_t> all() { return counts_; }
+
+ private:
+  std::size_t origins_{};
+  std::vector<std::uint64_t> counts_;  ///< by node, then by origin
 };
 
 /// The part of a node's work since the start of the run that has streamed the chunks of a move.

@@ -93,6 +93,13 @@ void describe_demand_by_origin(const Demand& demand, MetricSink& sink) {
                     "Where a few heavy requests decide replica_writes and cpu_us, as with posts: "
                     "the half-width of their 95% confidence interval, as a share of the value.");
         sink.called("the sampling error of the work per <operation>", "<operation> work error");
+        sink.number("busiest_node", operation.busiest_node,
+                    "The id of the node that gets most of the operation's replica requests.");
+        sink.called("the busiest node of <operation>", "<operation> busiest node id");
+        sink.number("busiest_node_fraction", operation.busiest_node_share,
+                    "That node's share of the operation's replica requests; 1/n on n even nodes.",
+                    kFraction);
+        sink.called("the busiest node's share of <operation>", "<operation> busiest node");
       });
   std::vector<std::size_t> charged;
   for (std::size_t cost = 0; cost < demand.cost_shares.size(); ++cost) {
@@ -132,6 +139,18 @@ void describe_demand(const Demand& demand, MetricSink& sink) {
               "hotspot.serving_nodes.",
               kAtLeastOne);
   sink.called("the load imbalance (max/mean)", "demand max/mean");
+  sink.number("lower_bound", demand.imbalance_lower_bound,
+              "Lower bound on max_over_mean for any placement; null unless all nodes serve and "
+              "key popularity determines their load.",
+              kAtLeastOne);
+  sink.called("the lower bound on the load imbalance", "demand lower bound");
+  sink.number("mean_cpu_fraction", demand.serving_cpu_mean,
+              "The mean CPU demand of the nodes of hotspot.serving_nodes.");
+  sink.called("the mean CPU demand of the serving nodes", "mean CPU demand");
+  sink.in_percent();
+  sink.number("busiest_node", demand.busiest_node,
+              "The id of the node with the highest CPU demand.");
+  sink.called("the node with the highest CPU demand", "busiest node id");
   sink.number("requests_max_over_mean", demand.request_imbalance,
               "Imbalance (max/mean) of the requests that the same nodes are offered.", kAtLeastOne);
   sink.called("the imbalance of the offered requests", "offered request imbalance");

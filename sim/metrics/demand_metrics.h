@@ -39,7 +39,9 @@ struct OperationDemand {
   double replica_writes{kUnknown};
   double cpu_us{kUnknown};
   double partitions_touched{kUnknown};
-  double relative_error{kUnknown};  ///< of `replica_writes` and `cpu_us`; see HeavyDraws
+  double relative_error{kUnknown};      ///< of `replica_writes` and `cpu_us`; see HeavyDraws
+  double busiest_node{kUnknown};        ///< the id of the node with most of its replica requests
+  double busiest_node_share{kUnknown};  ///< of those requests
 };
 
 /// The highest rate of a load that varies.
@@ -54,6 +56,9 @@ struct Demand {
   DemandBound bound{};
   PerResource<DemandOnResource> resources{};
   double imbalance{kUnknown};
+  double imbalance_lower_bound{kUnknown};
+  double serving_cpu_mean{kUnknown};  ///< the mean to which `imbalance` refers
+  double busiest_node{kUnknown};      ///< the id of the node with the highest CPU demand
   double request_imbalance{kUnknown};
   std::vector<double> node_cpu{};  ///< by node
   // The parts of the mean CPU demand.

@@ -239,7 +239,7 @@ std::string name_of_partition(const MetricsInput& input, std::size_t index) {
 struct BaselineInput {
   ReplicaConstraints rules{};
   double placed{1};              ///< fraction of the load that depends on key placement
-  double failed{};               ///< fraction of requests that failed and so caused less work
+  double failed{};               ///< see ImbalanceLowerBound::with_errors()
   bool stable_membership{true};  ///< membership was constant during the measurement window
 };
 
@@ -269,33 +269,51 @@ BaselineInput imbalance_baseline_input(ReplicaConstraints rules, const NodeLoads
           .stable_membership = nodes.stable_membership};
 }
 
+BaselineInput cpu_baseline_input(const MetricsInput& input, const NodeLoads& nodes, double failed) {
+  return imbalance_baseline_input(replica_constraints_of(input), nodes, nodes.busy_s,
+                                  seconds(input.system.unplaced_work),
+                                  seconds(input.system.leaders_work), failed);
+}
+
+/// Load that is independent of the placement fills the gaps.
+ImbalanceLowerBound lower_bound_of(const Popularity& load, BaselineInput expected,
+                                   std::span<const double> weights) {
+  // If a node was replaced during the run, its zone never had as many nodes as are counted here.
+  // Drop the failure domain constraints, so that the lower bound remains valid.
+  if (!expected.stable_membership) expected.rules.places.clear();
+  const double all = std::accumulate(weights.begin(), weights.end(), 0.0);
+  double lightest = all;
+  for (const double w : weights) lightest = w > 0 ? std::min(lightest, w) : lightest;
+  return {expected.placed * imbalance_lower_bound(load, weights, expected.rules), all, lightest};
+}
+
 void set_imbalance_baselines(Hotspot& hotspot, const Popularity& load, BaselineInput expected,
                              std::span<const double> weights, const MetricsInput& input) {
   if (load.groups.empty() || hotspot.loads.empty()) return;
   const std::vector<double> over =
       hotspot.weights.empty() ? std::vector<double>(hotspot.loads.size(), 1.0) : hotspot.weights;
-  // Placement-independent load fills the gaps in the lower bound, and is spread evenly in the
-  // random-hash baseline.
+  // Load that is independent of the placement is spread evenly.
   const double placed = expected.placed;
   if (input.chance && hotspot.loads.size() <= kMaxForRandomBaseline) {
     const RandomHashImbalance chance = random_hash_imbalance(load, weights.empty() ? over : weights,
                                                              expected.rules, input.seed, over);
     hotspot.chance = placed * chance.mean + (1 - placed);
   }
-  // If a node was replaced during the run, its zone never had as many nodes as are counted here.
-  // Drop the failure domain constraints, so that the lower bound remains valid.
-  if (!expected.stable_membership) expected.rules.places.clear();
-  const double lower_bound = placed * imbalance_lower_bound(load, over, expected.rules);
-  // Assume that all failed requests targeted the most loaded node or partition.
-  const double all = std::accumulate(over.begin(), over.end(), 0.0);
-  double lightest = all;
-  for (const double w : over) lightest = w > 0 ? std::min(lightest, w) : lightest;
   const double failed = expected.failed;
-  hotspot.lower_bound =
-      std::max(1.0, failed < 1 ? (lower_bound - failed * all / lightest) / (1 - failed) : 1);
+  hotspot.lower_bound = lower_bound_of(load, std::move(expected), over).with_errors(failed);
 }
 
 }  // namespace
+
+ImbalanceLowerBound cpu_imbalance_lower_bound(const MetricsInput& input, const NodeLoads& nodes) {
+  if (input.system.diverted || nodes.busy_s.empty() ||
+      serving_node_loads(nodes, input.system, input.faults.down_at_end).busy_s.size() <
+          nodes.busy_s.size())
+    return {};
+  const Popularity load = key_popularity_of(input);
+  if (load.groups.empty()) return {};
+  return lower_bound_of(load, cpu_baseline_input(input, nodes, 0), nodes.capacity_s);
+}
 
 Popularity key_popularity_of(const MetricsInput& input) {
   if (input.popularity != nullptr && !input.popularity->groups.empty()) return *input.popularity;
@@ -366,9 +384,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                .weights = nodes.capacity_s,
                .over_capacity_s = nodes.over_capacity_s,
                .name_of = location_of};
-  const BaselineInput of_busy =
-      imbalance_baseline_input(rules, nodes, nodes.busy_s, seconds(input.system.unplaced_work),
-                               seconds(input.system.leaders_work), failed);
+  const BaselineInput of_busy = cpu_baseline_input(input, nodes, failed);
   set_imbalance_baselines(busy, placed_load, of_busy, nodes.weights, input);
   sink.object("node", "CPU utilization of nodes while they were cluster members.", [&] {
     describe_load_imbalance(busy, sink);

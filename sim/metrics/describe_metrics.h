@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "sim/metrics/imbalance_lower_bound.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/node_loads.h"
@@ -64,6 +65,8 @@ double measured_sending_duration_s(const Recorder& recorder);
 double sustained_capacity_utilization(const MetricsInput& input);
 /// The highest ratio of a key's request rate to its limit; NaN without such a limit.
 double key_rate_utilization(const MetricsInput& input);
+/// Unknown unless all nodes serve, and key popularity determines their load.
+ImbalanceLowerBound cpu_imbalance_lower_bound(const MetricsInput& input, const NodeLoads& nodes);
 /// The workload's expected key popularity or, if that is unknown, the popularity measured by the
 /// heavy-hitter sketch.
 Popularity key_popularity_of(const MetricsInput& input);

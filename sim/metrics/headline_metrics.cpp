@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/config/json_value.h"
 #include "sim/metrics/utilization_levels.h"
 
 namespace shardsim {
@@ -30,6 +31,11 @@ std::string resolve_metric_pointer(std::string_view metric_name) {
       fmt::format("ops.{}.{}", metric_name.substr(0, space), metric_name.substr(space + 1)));
 }
 
+std::string busiest_node_share_metric(std::string_view operation) {
+  return fmt::format("{}ops/{}/busiest_node_fraction", kDemandMetrics,
+                     escape_pointer_segment(operation));
+}
+
 void add_implied_headline_metrics(Numbers& numbers) {
   const auto copy = [&](const char* from, const char* to) {
     if (const auto found = numbers.find(from); found != numbers.end())
@@ -39,6 +45,10 @@ void add_implied_headline_metrics(Numbers& numbers) {
   copy(kImbalanceOfAllNodes, kImbalance);
   // A summary lists the demand only where it differs from the utilization.
   copy(kImbalance, kDemandImbalance);
+  // Results of earlier releases have these only for the served load.
+  copy(kMeanUtilization, kServingCpuDemand);
+  copy("/metrics/hotspot/node/hottest/0/id", kBusiestNode);
+  if (!numbers.contains(kServingNodes)) copy("/metrics/hotspot/node/best", kImbalanceLowerBound);
   if (const auto cpu = numbers.find(kMaxUtilization);
       cpu != numbers.end() && cpu->second > kSaturated)
     numbers.try_emplace(kDemandIsCapped, 1);

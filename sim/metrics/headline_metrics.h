@@ -63,6 +63,10 @@ inline constexpr const char* kPeakDemand = "/metrics/demand/peak";
 inline constexpr const char* kMeanCpuDemand = "/metrics/demand/resources/cpu/mean";
 /// The imbalance that users see. It equals kImbalance unless the run is overloaded.
 inline constexpr const char* kDemandImbalance = "/metrics/demand/max_over_mean";
+inline constexpr const char* kImbalanceLowerBound = "/metrics/demand/lower_bound";
+/// The mean to which kDemandImbalance refers.
+inline constexpr const char* kServingCpuDemand = "/metrics/demand/mean_cpu_fraction";
+inline constexpr const char* kBusiestNode = "/metrics/demand/busiest_node";
 /// 1 if saturation caps the demand and its imbalance.
 inline constexpr const char* kDemandIsCapped = "/metrics/demand/is_lower_bound";
 inline constexpr const char* kDemandIsUpperBound = "/metrics/demand/is_upper_bound";
@@ -95,6 +99,9 @@ inline constexpr auto kHeadlineLabels =
 /// The JSON pointer of a metric that a user names: by its path, or a headline metric by its label,
 /// such as "max_throughput", "errors" or "get p99".
 std::string resolve_metric_pointer(std::string_view metric_name);
+
+/// The metric with the share of an operation's replica requests that its busiest node gets.
+std::string busiest_node_share_metric(std::string_view operation);
 
 /// Adds the headline metrics that a result omits where they equal others.
 void add_implied_headline_metrics(Numbers& numbers);

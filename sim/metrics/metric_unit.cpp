@@ -21,6 +21,7 @@ constexpr auto kUnitSuffixes = std::to_array<UnitSuffix>({
     {"_over_all", Dimension::share, "ratio"},
     {"max_over_mean", Dimension::imbalance, "ratio"},
     {"/best", Dimension::imbalance, "ratio"},
+    {"/lower_bound", Dimension::imbalance, "ratio"},
     {"/chance", Dimension::imbalance, "ratio"},
     {"carried_per_s", Dimension::ops_per_s, "1/s"},
     {"put_per_s", Dimension::ops_per_s, "1/s"},

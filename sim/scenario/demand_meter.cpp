@@ -47,6 +47,19 @@ ServingLoads loads_of_serving_nodes(const Cluster& cluster, const DemandWindow& 
              : serving;
 }
 
+void add_busiest_node(const Cluster& cluster, OperationId operation, OperationDemand& demand) {
+  std::uint64_t all = 0;
+  std::uint64_t max = 0;
+  for (std::uint32_t i = 0; i < cluster.size(); ++i) {
+    const std::uint64_t requests = cluster.requests_by_operation().of(operation, NodeId{i});
+    all += requests;
+    if (requests <= max) continue;
+    max = requests;
+    demand.busiest_node = i;
+  }
+  demand.busiest_node_share = ratio(max, all);
+}
+
 }  // namespace
 
 bool is_throttled(const SystemReport& report) {
@@ -68,7 +81,11 @@ Demand DemandMeter::measure(const DemandWindow& window) const {
   for (std::size_t i = 0; i < nodes.busy_s.size(); ++i)
     demand.node_cpu.push_back(ratio(nodes.busy_s[i], nodes.capacity_s[i]));
   const ServingLoads serving = loads_of_serving_nodes(cluster_, window);
-  demand.imbalance = imbalance(serving.busy_s, serving.capacity_s).max_over_mean;
+  const Imbalance of_serving = imbalance(serving.busy_s, serving.capacity_s);
+  demand.imbalance = of_serving.max_over_mean;
+  demand.serving_cpu_mean = of_serving.mean;
+  if (const Imbalance all = imbalance(nodes.busy_s, nodes.capacity_s); all.mean > 0)
+    demand.busiest_node = static_cast<double>(all.hottest.front().index);
   demand.request_imbalance = imbalance(serving.requests, serving.weights).max_over_mean;
   add_resources(window, demand);
   add_cpu_split(window, demand);
@@ -130,8 +147,8 @@ void DemandMeter::add_cpu_split(const DemandWindow& window, Demand& demand) cons
   const double streaming_s = add_costs(cluster_.work()[kStreamingWork]);
   double operations_s = 0;
   for (std::size_t i = 0; i < window.operations.size(); ++i) {
-    const OfferedWork& work =
-        cluster_.work()[work_origin_of(OperationId{static_cast<std::uint8_t>(i)})];
+    const OperationId operation{static_cast<std::uint8_t>(i)};
+    const OfferedWork& work = cluster_.work()[work_origin_of(operation)];
     const double cpu_s = add_costs(work);
     operations_s += cpu_s;
     const OperationCounts& counts = window.operations[i];
@@ -142,6 +159,7 @@ void DemandMeter::add_cpu_split(const DemandWindow& window, Demand& demand) cons
          .replica_writes = ratio(work.replica_writes, counts.offered),
          .cpu_us = 1e6 * cpu_s * cluster_.cpu_time_factor() / counts.offered,
          .partitions_touched = counts.partitions_touched});
+    add_busiest_node(cluster_, operation, demand.by_operation.back());
     if (const auto& heavy = window.report.heavy_draws; heavy && heavy->operation.index() == i)
       demand.by_operation.back().relative_error = heavy->relative_error;
   }

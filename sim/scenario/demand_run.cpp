@@ -100,6 +100,7 @@ DemandRun::DemandRun(const Scenario& scenario, Workload& workload, ClusterConfig
 
 void DemandRun::start_system(Workload& requests) {
   const bool has_faults = events_ != nullptr;
+  cluster_.count_requests_of(scenario_.operations().size());
   system_ = scenario_.system_model().build({simulation_, cluster_, *workload_, scenario_.seed,
                                             !has_faults || scenario_.has_static_cluster(),
                                             [this] { return build_scenario_workload(scenario_); }});

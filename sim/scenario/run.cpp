@@ -108,6 +108,7 @@ class ScenarioRun {
                      ? &cluster_.enable_tied_requests(scenario.seed)
                      : nullptr,
                  scenario.operations()) {
+    cluster_.count_requests_of(scenario.operations().size());
     clients_.attach(cluster_.waits());
     recorder_.attach(cluster_.waits());
     if (plan.samples.empty()) return;

@@ -39,6 +39,7 @@ void cap_at_capacity(Demand& demand) {
       if (*share > 1) *share = 1;
     }
   }
+  if (demand.serving_cpu_mean > 1) demand.serving_cpu_mean = 1;
 }
 
 /// Whether requests alone saturate a machine, or fail while one is saturated. Streaming may
@@ -75,6 +76,7 @@ void complete_from_served(Demand& ample, const ServedDemand& run) {
     if (std::isnan(own.max) || (own.max < known.max && !counts_retries)) own = known;
   }
   if (run.is_throttled) ample.bound = DemandBound::lower;
+  ample.imbalance_lower_bound = run.lower_bound.with_errors(std::fmax(ample.remaining_errors, 0));
   ample.added_bytes_per_day = served.added_bytes_per_day;
   ample.history_days = served.history_days;
   ample.written_bytes_per_s = served.written_bytes_per_s;
@@ -90,6 +92,7 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   DemandWindow window{.length_s = seconds(recorder.measurement_duration()),
                       .nodes = collect_node_loads(recorder, input.bandwidth),
                       .report = input.system};
+  const ImbalanceLowerBound lower_bound = cpu_imbalance_lower_bound(input, window.nodes);
   for (std::uint32_t i = 0; i < recorder.node_count(); ++i)
     window.nodes.busy_s[i] =
         1e-9 * cpu_demand_ns(recorder.counters(NodeId{i}), scenario.cluster, scenario.cluster);
@@ -99,7 +102,8 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
                                  static_cast<double>(record.offered),
                                  ratio(record.partitions_touched, record.completed())});
   }
-  ServedDemand served{.demand = meter.measure(window), .is_open_loop = input.has_rate};
+  ServedDemand served{
+      .demand = meter.measure(window), .is_open_loop = input.has_rate, .lower_bound = lower_bound};
   Demand& demand = served.demand;
   cap_at_capacity(demand);
   if (const double used = key_quota_utilization(input.limits); std::isfinite(used))
@@ -112,7 +116,9 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   add_space_demand(scenario.cluster, input.system, demand);
   served.is_throttled = is_throttled(input.system);
   const OperationRecord all = merged_operation_record(recorder);
-  const bool has_errors = ratio(all.failed(), all.offered) > kUsualFailures;
+  const double error_rate = std::fmax(ratio(all.failed(), all.offered), 0);
+  demand.imbalance_lower_bound = lower_bound.with_errors(error_rate);
+  const bool has_errors = error_rate > kUsualFailures;
   const bool turns_away = turns_jobs_away(recorder);
   served.leaves_work_undone = has_errors || turns_away;
   served.is_overloaded = turns_away || has_saturated_machine(input, demand, has_errors);
@@ -174,6 +180,7 @@ std::string demand_json(const Scenario& scenario, ServedDemand served, const Fin
     ample = measure_excess_demand(scenario, *run, !is_capped);
   if (ample) {
     complete_from_served(*ample, served);
+    if (!is_capped) ample->busiest_node = demand.busiest_node;  // over the run, not at the peak
     if (served.coalesces && ample->bound == DemandBound::none) ample->bound = DemandBound::upper;
     demand = std::move(*ample);
     is_at_peak = rate.has_value();

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/metrics/demand_metrics.h"
+#include "sim/metrics/imbalance_lower_bound.h"
 
 namespace shardsim {
 
@@ -23,6 +24,7 @@ struct ServedDemand {
   bool is_open_loop{};        ///< closed-loop clients ask for no more than is served
   bool is_throttled{};        ///< by a quota
   bool coalesces{};
+  ImbalanceLowerBound lower_bound{};
 };
 
 ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,

@@ -252,7 +252,7 @@ Process Scans::run_subrequest(ReplicaRequest request, ReplicaScan work, ScanRef 
   const Time sent = simulation_.now();
   Network::Message hop = network_.send(request.from, request.to, kHeader, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
-  cluster_[request.to].count_request();
+  cluster_.count_request(request.to, request.context.origin);
   ++shards_.work_counters().scan_parts;
   Duration demand{};
   if (work.known_cost < Duration{0}) [[likely]] {

@@ -79,7 +79,7 @@ Process HintedHandoff::write_to_fallback(ReplicaRequest request, NodeId target, 
   Network::Message hop =
       network_.send(request.from, request.to, kHeader + request.size, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
-  cluster_[request.to].count_request();
+  cluster_.count_request(request.to, request.context.origin);
   Node::Job job = cluster_[request.to].serve_ignoring_queue_limit(
       draw_write_time(request, DrawFor::hint), &request.context);
   pin_to_owning_core(job, request.to, request.record);

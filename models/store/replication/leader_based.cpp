@@ -204,7 +204,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       }
       reply.parts.lock += lock.acquisition_delay();
     }
-    cluster_[here].count_request();
+    cluster_.count_request(here, coordinated.context().origin);
     Node::Job job = cluster_[here].serve(
         is_write ? draw_write_time(request) : draw_read_time(request), &coordinated.context());
     pin_to_owning_core(job, here, route.key);
@@ -428,7 +428,7 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
   Reply reply;
   if (const Located group = locate_replica_group(route); is_within_max_staleness(group, here)) {
     const Expected expected = expected_read_versions(coordinated, route.key);
-    cluster_[here].count_request();
+    cluster_.count_request(here, coordinated.context().origin);
     ReplicaRequest request = request_to_replica(coordinated, size);
     request.draws.replica = random_draw_index(0, group.replicas, here);
     Node::Job job = cluster_[here].serve(draw_read_time(request), &coordinated.context());

@@ -119,7 +119,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
     mark_replica_lagging(ref.group, request.to);
     co_return;
   }
-  cluster_[request.to].count_request();
+  cluster_.count_request(request.to, request.context.origin);
   Node::Job job =
       cluster_[request.to].serve_ignoring_queue_limit(draw_write_time(request), &request.context);
   pin_to_owning_core(job, request.to, key);

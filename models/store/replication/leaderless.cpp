@@ -176,7 +176,7 @@ Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::B
     if (is_watched) abandon_watched_read(request, std::move(quorum));
     co_return;
   }
-  cluster_[request.to].count_request();
+  cluster_.count_request(request.to, request.context.origin);
   Node::Job job = cluster_[request.to].serve(draw_read_time(request), &request.context);
   pin_to_owning_core(job, request.to, key);
   add_read_io(job, request, key);
@@ -300,7 +300,7 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
   Network::Message hop = send_request(request, kHeader + request.size, back);
   if (const bool arrived = co_await hop; !arrived)
     co_return schedule_hint_for_missed_write(request, version, sent);
-  cluster_[request.to].count_request();
+  cluster_.count_request(request.to, request.context.origin);
   Node::Job job =
       cluster_[request.to].serve_ignoring_queue_limit(draw_write_time(request), &request.context);
   pin_to_owning_core(job, request.to, request.record);

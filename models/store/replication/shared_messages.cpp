@@ -108,7 +108,7 @@ Process SharedMessages::transmit_batch(Message** created) {
   Network::Message hop = send_request(request, writes ? kHeader + request.size : kHeader, back);
   if (const bool there = co_await hop; !there) co_return resume_waiters(message);
   Node& node = cluster_[request.to];
-  node.count_request();
+  cluster_.count_request(request.to, request.context.origin);
   const Duration demand =
       draw_service_time(*message.cost, request) +
       (writes ? charge(request, ServiceCost::write_kib, costs_.write_time_for_size(request.size))
