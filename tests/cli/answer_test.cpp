@@ -121,8 +121,8 @@ TEST(Answer, RanksDesignsByP99IfMaxThroughputTies) {
   const std::string three = say({"run", "c.json", "-q"}).out;
   EXPECT_TRUE(three.starts_with(best)) << three;
   const std::string once = say({"run", "c.json", "-q", "--set", "replications=1"}).out;
-  EXPECT_TRUE(once.starts_with(best)) << once;
-  EXPECT_TRUE(once.ends_with("; 1 seed, try --seeds 5\n")) << once;
+  EXPECT_TRUE(once.starts_with("Inconclusive by max throughput with 1 seed")) << once;
+  EXPECT_TRUE(once.contains("cross zone 100us has lower p99")) << once;
 }
 
 // One consumer needs 1 ms for each of 2,000 events/s. Requests do not wait for it.

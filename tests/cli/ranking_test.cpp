@@ -110,11 +110,11 @@ TEST(Ranking, PrintedSloIsValidInput) {
   }
 }
 
-TEST(Ranking, CsvHasNoSignificanceLetterBesideAnUnknownValue) {
+TEST(Ranking, VerboseTableHasNoSignificanceLetterBesideAnUnknownValue) {
   const DataTable table{{{"p99"}},
                         {{NumberCell{kP99, {}, "a"}}, {NumberCell{kP99, {.value = 1000}, "b"}}}};
-  EXPECT_EQ(csv_table(table).find(" a"), std::string::npos);
-  EXPECT_NE(csv_table(table).find(" b"), std::string::npos);
+  EXPECT_EQ(markdown_table(table, true).find(" a"), std::string::npos);
+  EXPECT_NE(markdown_table(table, true).find(" b"), std::string::npos);
 }
 
 TEST(Ranking, MaxThroughputIsNullUnlessAnalyticsWindowWritesAreStaggered) {

@@ -69,6 +69,11 @@ class DesignRanker {
       for (const auto& [conditions, designs] : group_designs_by_workload_and_hardware())
         r_.groups.push_back(rank_designs_in_group(conditions, designs));
     }
+    r_.ranks.resize(all_.size());
+    for (const RankedGroup& g : r_.groups) assign_ranks(g);
+    for (const Scorecard& card : r_.scorecards) {
+      if (card.result != Scorecard::Result::by_metric) assign_ranks(card);
+    }
     Designs firsts;
     for (const RankedGroup& g : r_.groups) firsts.push_back(g.order.front());
     r_.best = sorted_by_flag_and_metric(std::move(firsts)).front();
@@ -169,6 +174,53 @@ class DesignRanker {
                                   negligible_metric_difference(metric, best));
   }
 
+  /// Whether two designs differ in a metric of which each has a single value. Another seed could
+  /// widen that gap to any size. A search ties at its own tolerance, whatever the seeds.
+  bool differ_under_one_seed(std::size_t a, std::size_t b, const std::string& metric) const {
+    const auto has_one_value = [&](std::size_t d) {
+      return !r_.points[d].runs[0]->is_at_limit && r_.points[d].series(metric).values.size() < 2;
+    };
+    return has_one_value(a) && has_one_value(b) &&
+           std::abs(mean(a, metric) - mean(b, metric)) > negligible_metric_difference(metric, a);
+  }
+
+  /// Whether `later`, which does not come before `first` in the group's order, has its rank.
+  bool shares_rank(const RankedGroup& g, std::size_t first, std::size_t later) const {
+    if (std::ranges::contains(g.finalists, first)) return std::ranges::contains(g.finalists, later);
+    const std::string& metric = g.contest.metric;
+    if (r_.flags[first] != r_.flags[later]) return false;
+    if (!all_have_metric({first, later}, metric))
+      return std::isnan(mean(first, metric)) && std::isnan(mean(later, metric));
+    return test_lead_significance(first, later, metric) != Lead::clear;
+  }
+
+  void assign_ranks(const RankedGroup& g) {
+    if (r_.metric.empty() || r_.conditions_only) return;
+    for (Designs left = g.order; !left.empty();) {
+      const std::size_t first = left.front();
+      const std::size_t rank = g.order.size() - left.size() + 1;
+      std::erase_if(left, [&](std::size_t d) {
+        if (d == first || shares_rank(g, first, d)) r_.ranks[d] = rank;
+        return r_.ranks[d] == rank;
+      });
+    }
+  }
+
+  /// All cells of a design have its place. Behind a recommendation, those that fail share one.
+  void assign_ranks(const Scorecard& card) {
+    std::size_t place = 0;
+    std::size_t rank_of_failing = 0;
+    for (const std::size_t index : card.order) {
+      const ScoredDesign& design = card.designs[index];
+      ++place;
+      const bool is_out = card.recommends() && !design.holds;
+      if (is_out && rank_of_failing == 0) rank_of_failing = place;
+      for (const ScorecardCell& cell : design.cells) {
+        if (cell.point) r_.ranks[*cell.point] = is_out ? rank_of_failing : place;
+      }
+    }
+  }
+
   Designs sorted_by(Designs designs, const std::string& metric) const {
     const double sign = r_.higher_is_better(metric) ? -1 : 1;
     std::vector<std::pair<double, std::size_t>> keyed;
@@ -213,9 +265,10 @@ class DesignRanker {
     c.result = Contest::Result::winner;
     c.leaders = {order[0]};
     for (const std::size_t d : std::span{order}.subspan(1)) {
-      const Lead l = test_lead_significance(order[0], d, metric);
+      Lead l = test_lead_significance(order[0], d, metric);
       if (!c.rival) c.rival = d;
       if (l == Lead::clear) continue;
+      if (differ_under_one_seed(order[0], d, metric)) l = Lead::uncertain;
       c.leaders.push_back(d);
       c.settled = c.settled && l == Lead::settled_tie;
       if (c.result == Contest::Result::inconclusive) continue;

@@ -23,7 +23,8 @@
 //    closest comes first, or the best by a named metric.
 // 2. The rest are ranked by one metric; see choose_ranking_metric().
 // 3. A difference below `matters` is a tie, which only p99 breaks. If the confidence
-//    interval allows neither a winner nor a tie, the result is inconclusive.
+//    interval allows neither a winner nor a tie, the result is inconclusive. One seed has no
+//    interval, and so shows no tie.
 //
 // Workloads and faults are ranked separately, and so is hardware if anything else varies. Each
 // setting declares which of these it is (SettingRole).
@@ -151,6 +152,9 @@ struct Ranking {
   /// Empty without challenges. With them, `groups` has a group for each challenge of each.
   std::vector<Scorecard> scorecards{};
   std::vector<Judgment> judgments{};  ///< of each sweep point; empty with challenges
+  /// Of each sweep point in its group, from 1; 0 where no designs compete. Designs without a clear
+  /// difference share a rank, as in 1, 1, 3.
+  std::vector<std::size_t> ranks{};
 
   /// The index of the sweep point with these values; points.size() if there is none.
   std::size_t index_of(const Selection& values) const {
