@@ -16,10 +16,10 @@ namespace shardsim {
 
 namespace {
 
-/// The table of sharding plans, whose CSV form is released: the best first, with its flags.
+/// The table of sharding plans: the best first, with its flags.
 DataTable ranked_plans_table(const RankedSweep& ranked, const std::vector<std::string>& metrics) {
   const Ranking& ranking = ranked.ranking;
-  DataTable table = sweep_points_table(ranked, metrics, false);
+  DataTable table = sweep_points_table(ranked, metrics);
   if (std::ranges::count(ranking.flags, DesignFlag::none) < std::ssize(ranking.flags)) {
     const auto at = static_cast<std::ptrdiff_t>(table.columns.size() - metrics.size());
     table.columns.insert(table.columns.begin() + at, {"flag"});
@@ -144,7 +144,7 @@ Document sharding_plans_document(const RankedSweep& ranked, Verbosity level) {
   DataTable plans = ranked_plans_table(ranked, metrics);
   const std::size_t labels = plans.columns.size() - metrics.size();
   Document doc;
-  doc.table(plans, TableIn::exports);
+  doc.table(plans, TableIn::markup);
   // Further columns need a second table, which only the ranked metric is worth by default.
   for (std::size_t m = metrics.size(); m-- > ranked.config.show.size();) {
     if (level == Verbosity::verbose || metrics[m] == ranked.ranking.metric) continue;

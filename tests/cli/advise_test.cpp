@@ -172,9 +172,9 @@ TEST(Advise, ReportsDemandInsteadOfMaxThroughputIfConfigHasFaultEvents) {
 TEST(Advise, CsvKeepsItsHeaders) {
   const InFreshFolder folder{"advise_csv"};
   const std::string csv = advise_small(kClosedLoopClients, "--format=csv").out;
-  EXPECT_TRUE(csv.starts_with("remedies,of the limit,breaks first,")) << csv;
-  EXPECT_NE(csv.find(",worth its cost\n"), std::string::npos) << csv;
-  EXPECT_NE(csv.find("\nas it is,"), std::string::npos) << csv;
+  EXPECT_TRUE(csv.starts_with("change,failed,")) << csv;
+  EXPECT_NE(csv.find(",limit_fraction,worth_its_cost\n"), std::string::npos) << csv;
+  EXPECT_NE(csv.find("\nunchanged,"), std::string::npos) << csv;
 }
 
 TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {

@@ -105,7 +105,7 @@ TEST_F(AskedNumber, SweepOfAStudyHasItsMainMetric) {
   // The only bin gets every ball.
   EXPECT_PRED2(has, printed({"sweep", "bins.json", "--over", "lab.balls=17,23", "-o", "s"}),
                "17 17 23 23 ");
-  EXPECT_PRED2(has, read_entire_file("s/points.csv"), ",outcome,max.mean,max.low,max.high\n");
+  EXPECT_PRED2(has, read_entire_file("s/points.csv"), "\nballs 17,normal,17,1,,17,,,1,17\n");
 }
 
 TEST_F(AskedNumber, MainMetricOfEveryStudyIsDeclared) {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <regex>
 #include <string>
 
 #include "sim/engine/distribution.h"
@@ -74,12 +75,17 @@ TEST_F(Compare, FailIfOptionExitsWith3OnlyIfChangeExceedsTheLimit) {
   EXPECT_EQ(status("failed > +5%"), 0);
 }
 
-TEST_F(Compare, CsvHeaderAndCellFormatStayBackwardCompatible) {
+TEST_F(Compare, CsvHasTheChangeAsANumber) {
   run("a.json", "cluster.network.cross_zone=500us");
   run("b.json", "cluster.network.cross_zone=5ms");
   const std::string csv = say({"compare", "a.json", "b.json", "--format", "csv"}).out;
-  EXPECT_TRUE(csv.starts_with("metric,at,before,after,change\nnode max/mean,,")) << csv;
-  EXPECT_NE(csv.find(" times\n"), std::string::npos) << csv;
+  EXPECT_TRUE(csv.starts_with("metric,at,before,after,change_fraction,significant")) << csv;
+  std::smatch row;
+  ASSERT_TRUE(std::regex_search(
+      csv, row, std::regex{R"(\nops\.get\.latency_us\.p50,,([\d.]+),([\d.]+),([\d.]+),0)"}))
+      << csv;
+  EXPECT_NEAR(std::stod(row[3]), std::stod(row[2]) / std::stod(row[1]) - 1, 1e-9);
+  EXPECT_GT(std::stod(row[3]), 5);
   const std::string screen = say({"compare", "a.json", "b.json"}).out;
   EXPECT_NE(screen.find("  imbalance "), std::string::npos) << screen;
 }

@@ -137,8 +137,12 @@ TEST_F(ScorecardCommand, RunsEachNeededCellOnceAndAgreesInAllFormats) {
       has_printed(markdown, "| overall | fails | fails | recommended | | p99 | unbounded |"))
       << markdown.out;
   EXPECT_TRUE(has_printed(markdown, verdict));
-  EXPECT_TRUE(has_printed(run_with({"--format", "csv"}), "slow,join,skipped,,,,,"));
+  const std::string csv = run_with({"--format", "csv"}).out;
+  EXPECT_TRUE(csv.contains("\njump,join,") && !csv.contains("\nslow,join,")) << csv;
   const auto summary = nlohmann::json::parse(run_with({"--json"}).out);
+  EXPECT_EQ(summary.at("summary").size(), 5U);
+  for (const auto& cell : summary.at("summary"))
+    EXPECT_EQ(cell.at("rank"), cell.at("design") == "jump" ? 1 : 2) << cell;
   EXPECT_EQ(summary.at("scorecards").at(0).at("recommended"), "jump");
   EXPECT_TRUE(has_printed(say({"run", "results/c/003_modulo_join.json"}), R"(fails in "join": 8)"));
 }

@@ -11,6 +11,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/stats/statistics.h"
 #include "tests/cli/bad_config.h"
@@ -28,15 +29,18 @@ TEST(Shown, FractionOfRunsHasClopperPearsonInterval) {
   EXPECT_EQ(all.high, 1);
 }
 
-TEST(Shown, CsvNumberFormatStaysBackwardCompatible) {
-  const std::string count = "/metrics/requests/completed";
-  EXPECT_EQ(format_csv_estimate(count, {.value = 37'400, .within = 12'500}), "37,400 ± 12,500");
-  EXPECT_EQ(format_csv_estimate(count, {.value = 1'234'567, .within = 54'321}),
-            "1,230,000 ± 50,000");
-  EXPECT_EQ(format_csv_estimate(count, {.value = 37'400}), "37.4k");
-  EXPECT_EQ(
-      format_csv_estimate("/metrics/replication/stale_fraction", {.value = 0.1, .within = 0.02}),
-      "10.0 ± 2.0%");
+TEST(Shown, CsvHasPlainNumbersAndIntervalsInColumnsOfTheirOwn) {
+  const DataTable table{
+      .columns = {{"design"}, {"rate", Align::right, "rate_per_s"}, {"p99"}},
+      .rows = {{"=a", NumberCell{kMaxThroughput, {37'400, 12'500}, "b"}, NumberCell{kP99, {1.5}}},
+               {"b", NumberCell{.value = {-2}, .text = "less"}, NumberCell{kP99, {}}}}};
+  EXPECT_EQ(csv_table(table),
+            "design,rate_per_s,p99,rate_per_s_low,rate_per_s_high\n"
+            "'=a,37400,1.5,24900,49900\n"
+            "b,-2,,,\n");
+}
+
+TEST(Shown, BoundsHaveNoTrailingZeros) {
   EXPECT_EQ(readable_bound("/metrics/ops/get/latency_us/p99", 20'000), "20ms");
   EXPECT_EQ(readable_bound("/metrics/ops/get/latency_us/p99", 1'250), "1.25ms");
 }
@@ -65,8 +69,10 @@ TEST(Shown, SweepTableShowsFractionOfRunsMeetingAConditionAndWorstValue) {
   ASSERT_EQ(s.status, 0) << s.err;
   const auto table = rows_of(s.out);
   ASSERT_EQ(table.size(), 3U) << s.out;
-  EXPECT_EQ(table[0], (std::vector<std::string>{"name", "runs with unavailable > 100", "\"get p50",
-                                                " worst of 12 runs\"", "servers"}));
+  const auto shown = [&](const char* name) {
+    const auto at = std::ranges::find(table[0], name) - table[0].begin();
+    return std::stod(table[1].at(static_cast<std::size_t>(at)));
+  };
   EXPECT_EQ(table[1][0], "one server");
 
   const auto index = rows_of(read_entire_file("results/c/index.csv"));
@@ -84,9 +90,11 @@ TEST(Shown, SweepTableShowsFractionOfRunsMeetingAConditionAndWorstValue) {
     const std::string& latency = index[run][median];
     worst = std::max(worst, latency == "Infinity" ? INFINITY : std::stod(latency));
   }
-  EXPECT_TRUE(table[1][1].starts_with(readable_percent(held / 12) + " (")) << s.out;
-  EXPECT_EQ(table[1][2], std::isinf(worst) ? "never" : readable_us(worst)) << s.out;
-  EXPECT_NE(say({"run", "c.json"}).out.find("one server"), std::string::npos);
+  EXPECT_DOUBLE_EQ(shown("requests.failed.unavailable > 100"), held / 12) << s.out;
+  EXPECT_EQ(shown("worst ops.get.latency_us.p50"), worst) << s.out;
+  const std::string screen = say({"run", "c.json"}).out;
+  EXPECT_TRUE(screen.contains("one server") && screen.contains(readable_percent(held / 12) + " ("))
+      << screen;
 }
 
 TEST(Shown, ExpectationOutputStatesUnitAssumedForAUnitlessThreshold) {

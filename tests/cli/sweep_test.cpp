@@ -194,10 +194,9 @@ TEST(Sweep, IndexCsvHasOneRowPerRun) {
   std::istringstream index{read_entire_file("out/index.csv")};
   std::string line;
   std::getline(index, line);
-  EXPECT_TRUE(
-      line.starts_with("file,store.placement.strategy,replication,seed,config_hash,error,hotspot."
-                       "carried_per_s,hotspot.node."))
+  EXPECT_TRUE(line.starts_with("file,store.placement.strategy,replication,seed,config_hash,error,"))
       << line;
+  EXPECT_TRUE(line.contains(",hotspot.carried_per_s,hotspot.node.")) << line;
   std::size_t rows = 0;
   while (std::getline(index, line)) ++rows;
   EXPECT_EQ(rows, 6U);

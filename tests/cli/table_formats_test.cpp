@@ -41,15 +41,19 @@ TEST(TableFormats, ExportedTableOfLargeSweepKeepsAllRowsAndFullDesignLabels) {
   EXPECT_NE(say({"sweep", "c.json"}).out.find("and 5 more"), std::string::npos);
 }
 
-TEST(TableFormats, CsvHeadersStayBackwardCompatible) {
-  const InFreshFolder folder{"formats_released"};
+TEST(TableFormats, CsvHasTheSummaryAndThenTheShownMetrics) {
+  const InFreshFolder folder{"formats_summary"};
   write_atomically("c.json", R"({"duration": "10ms", "workload": {"keys": {"count": 10}}})");
   const Spoken run = say({"run", "c.json", "--format", "csv"});
-  EXPECT_TRUE(run.out.starts_with("latency,p50,p99,p99.9,max,completed,failed\nget,")) << run.out;
+  EXPECT_TRUE(run.out.starts_with("design,challenge,seeds,rank,resource,holds,")) << run.out;
   const Spoken sweep =
       say({"sweep", "c.json", "--over", "cluster.nodes=3,4", "--format", "csv", "--set",
            R"(show=["hotspot.carried_per_s", "requests.p99", "hotspot.node.max"])"});
-  EXPECT_TRUE(sweep.out.starts_with("nodes,carries,all p99,node max\n3,")) << sweep.out;
+  EXPECT_TRUE(sweep.out.starts_with("design,challenge,cluster.nodes,seeds,rank,")) << sweep.out;
+  EXPECT_TRUE(
+      sweep.out.contains(",nodes,hotspot.carried_per_s,requests.latency_us.p99,hotspot.node.max,"
+                         "bounds,flag,outcome\n"))
+      << sweep.out;
 }
 
 TEST(TableFormats, CsvOfNamedDesignsHasEverySweptSetting) {
@@ -58,7 +62,9 @@ TEST(TableFormats, CsvOfNamedDesignsHasEverySweptSetting) {
       {"name": "short", "/cluster/node/queue": 10}, {"name": "long", "/cluster/node/queue": 99}]}})");
   const Spoken s =
       say({"sweep", "c.json", "--over", "workload.arrivals.rate=1k/s,2k/s", "--format", "csv"});
-  EXPECT_TRUE(s.out.starts_with("name,rate,get p99,queue\n")) << s.out << s.err;
+  EXPECT_TRUE(s.out.starts_with("design,challenge,cluster.node.queue,workload.arrivals.rate,"))
+      << s.out << s.err;
+  EXPECT_TRUE(s.out.contains("\nlong,normal,99,2000,")) << s.out;
 }
 
 TEST(TableFormats, MaxThroughputCsvDoesNotTruncateDesignLabels) {
@@ -75,7 +81,8 @@ TEST(TableFormats, WhyCommandExportsOneTableWithoutProse) {
   std::istringstream lines{s.out};
   std::string header;
   std::getline(lines, header);
-  EXPECT_TRUE(header.starts_with("slowest,at,took,") && header.ends_with(",point")) << s.out;
+  EXPECT_TRUE(header.starts_with("slowest,at_s,latency_us,") && header.ends_with(",point"))
+      << s.out;
   int rows = 0;
   for (std::string line; std::getline(lines, line); ++rows) {
     EXPECT_EQ(std::ranges::count(line, ','), std::ranges::count(header, ',')) << line;

@@ -45,8 +45,8 @@ TEST(TextTable, ExportsEscapeSpecialCharacters) {
 }
 
 TEST(TextTable, ExportsEscapeFormulasAndLigatures) {
-  EXPECT_EQ(csv_table({.columns = {{"name"}, {"change"}}, .rows = {{"+1+1", "+12%"}}}),
-            "name,change\n'+1+1,+12%\n");
+  EXPECT_EQ(csv_table({.columns = {{"name"}, {"change"}}, .rows = {{"+1+1", "-0.12"}}}),
+            "name,change\n'+1+1,-0.12\n");
   EXPECT_EQ(csv_table({.columns = {{"+5%"}, {"note"}}, .rows = {{"+50%", "+50% load"}}}),
             "'+5%,note\n'+50%,'+50% load\n");
   const std::string dashes = latex_table({.columns = {{.title = "`--seed`"}}});
@@ -60,12 +60,10 @@ TEST(TextTable, ExportsKeepEmphasisMarksAndSignsAsText) {
   EXPECT_NE(latex_table(table).find("n $\\geq$ 128, $\\alpha$ = é"), std::string::npos);
 }
 
-TEST(TextTable, ShowsSignificanceLettersAndNarrowIntervalsOnlyIfVerboseOrInCsv) {
+TEST(TextTable, ShowsSignificanceLettersAndNarrowIntervalsOnlyIfVerbose) {
   NumberCell cell{.metric = kP99, .value = {1630, 10}, .letters = "a", .always_interval = false};
   EXPECT_EQ(cell_text(cell, false), "1.63ms");
   EXPECT_EQ(cell_text(cell, true), "1.63 ± 0.01ms a");
-  EXPECT_EQ(csv_table({.columns = {{.title = "p99", .csv_title = "all p99"}}, .rows = {{cell}}}),
-            "all p99\n1.63 ± 0.01ms a\n");
   cell.value.within = 500;
   EXPECT_EQ(cell_text(cell, false), "1.63 ± 0.50ms");
 }
@@ -216,7 +214,6 @@ TEST(Readable, FormattedValueHasThreeDigitsAndAUnit) {
       {"1h 05m", readable_seconds(3900)},
       {"inf", readable_ratio(kInfinite)},
       {"unbounded", readable_us(kInfinite)},
-      {"never", format_csv_estimate("/metrics/ops/get/latency_us/p99", {.value = kInfinite})},
       {"unbounded", readable_metric("/metrics/ops/get/latency_us/p99", kInfinite)},
       {"-", readable_us(kUnknown)},
       {"-", readable_count(kUnknown)},

@@ -308,7 +308,7 @@ TEST_F(UserQuantities, IndirectlyChangedValuesGetAColumn) {
   shell(sweep +
         "--set system=time_series --set devices=950 --over interval=1s,2s --seeds 2 --out t");
   const std::string csv = read_entire_file("t/points.csv");
-  EXPECT_NE(csv.find(",workload.arrivals.rate,demand."), csv.npos) << csv;
+  EXPECT_NE(csv.find(",workload.arrivals.rate,runs,"), csv.npos) << csv;
   EXPECT_NE(csv.find(",500,", csv.find("interval 2s")), csv.npos) << csv;
 }
 

@@ -121,7 +121,7 @@ TEST_F(Words, ExplainPrintsASettingOfSeveralAlternativesOnce) {
 
 TEST_F(Words, ExplainKnowsEveryColumnTitle) {
   const std::set<std::string> titles = all_column_titles();
-  for (const char* word : {"crossover", "read fan-out", "max CPU", "p99.9", "change"}) {
+  for (const char* word : {"crossover", "read fan-out", "max CPU", "p999_us", "change"}) {
     EXPECT_TRUE(titles.contains(word)) << word;
   }
   for (const std::string& title : titles) {
@@ -129,7 +129,7 @@ TEST_F(Words, ExplainKnowsEveryColumnTitle) {
   }
   for (const char* word : {"of the limit", "max/mean", "imbalance (max/mean)", "random hash",
                            "lower bound", "ideal (1/n)", "between existing nodes", "salted writes",
-                           "ops/s", "node max/mean", "get p99", "requests/s", "±", "never",
+                           "ops/s", "node max/mean", "get p99", "load_imbalance", "±", "unbounded",
                            "runs with unavailable > 0", "get p99, worst of 20 runs"}) {
     EXPECT_TRUE(has_own_entry(word)) << word;
   }

@@ -5,7 +5,7 @@ Method: run small scorecards one after the other in one folder, and look at the 
 """
 import json
 
-from commands import HOT_KEY, SHORT, TINY, CommandTest, main
+from commands import HOT_KEY, TINY, CommandTest, main
 
 SMALL = {**TINY, "designs": {"modulo": {"strategy": "modulo"}, "ring": {"strategy": "ring"}},
          "challenges": {"hot key": HOT_KEY, "join": {"events": [{"add_nodes": 1}]}}, "strengths": {"hot": "10%"}}
@@ -47,10 +47,6 @@ class Columns(FolderTest):
                                           nodes=30, rate="2k")
                              for cores in (1, 32))
         self.assertEqual(overloaded, ample)
-
-    def test_setting_of_left_out_design_comes_last(self):
-        for header in self.headers("--challenge=normal", config="feed", product="redis_cluster", users="3k", **SHORT):
-            self.assertTrue(header.endswith(",feed.partition_by"), header)
 
 
 main()

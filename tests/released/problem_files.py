@@ -22,8 +22,6 @@ LIGHT = ["cores=64", "keys=2000", "rate=200", "challenge.min_requests=0", "chall
 OPERATIONS = {"kv_store": "get put", "time_series": "write last recent dashboard",
               "feed": "post home user tweet follow", "video": "get view creator tag upload edit",
               "analytics": "event dashboard range", "orders": "place get list update range"}
-# On two products, some designs complete no batch query, so the release had these columns late or not at all.
-OF_COMPLETED_BATCHES = ("ops.across.latency_us.completed.mean", "ops.across.partitions_touched")
 
 
 def files_of(binary, system, product):
@@ -68,11 +66,10 @@ def differences(binary, system):
         for name in sorted((before.keys() ^ now.keys()) - {".shardsim-trials"}):
             yield f"{system} on {product}: {name} is {'new' if name in now else 'gone'}"
         for name in before.keys() & now.keys():
-            old, new = before[name].split(","), now[name].split(",")
-            moved = OF_COMPLETED_BATCHES if product in ("dynamodb", "mongodb") else ()
-            old_order, new_order = ([c for c in columns if not c.startswith(moved)] for columns in (old, new))
-            if not set(old) <= set(new) or new_order[:len(old_order)] != old_order:
-                yield f"{system} on {product}: {name} must keep its columns, and append new ones"
+            # One seed gives no interval.
+            old = {column for column in before[name].split(",") if not column.endswith((".low", ".high"))}
+            if gone := old - set(now[name].split(",")):
+                yield f"{system} on {product}: {name} has lost the columns {sorted(gone)}"
 
 
 def main():

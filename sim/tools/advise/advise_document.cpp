@@ -27,10 +27,15 @@ using Json = nlohmann::ordered_json;
 using TrialList = std::vector<const RemedyTrial*>;
 
 /// The resource costs of a trial that are shown relative to the unchanged config.
-constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeCosts{
-    {{"node-hours", &RemedyCost::node_hours},
-     {"messages", &RemedyCost::messages},
-     {"bytes", &RemedyCost::bytes}}};
+struct RelativeCost {
+  const char* name;
+  const char* csv_title;
+  double RemedyCost::* value;
+};
+constexpr auto kRelativeCosts =
+    std::to_array<RelativeCost>({{"node-hours", "node_hours_ratio", &RemedyCost::node_hours},
+                                 {"messages", "messages_ratio", &RemedyCost::messages},
+                                 {"bytes", "bytes_ratio", &RemedyCost::bytes}});
 
 std::string trial_name(const RemedyTrial& trial) { return name_of_changes(trial.remedies); }
 
@@ -73,7 +78,7 @@ bool has_more_stale_reads(const RemedyTrial& trial, const RemedyTrial& unchanged
 std::string format_trial_overhead_and_drawbacks(const RemedyTrial& trial,
                                                 const RemedyTrial& unchanged) {
   std::vector<std::string> items;
-  for (const auto& [name, cost] : kRelativeCosts) {
+  for (const auto& [name, unused, cost] : kRelativeCosts) {
     const double more = trial.cost.*cost / unchanged.cost.*cost - 1;
     if (more > 0.005) items.push_back(fmt::format("{:+.0f}% {}", 100 * more, name));
   }
@@ -85,53 +90,53 @@ std::string format_trial_overhead_and_drawbacks(const RemedyTrial& trial,
                      fmt::join(trial.prices, "; "));
 }
 
-/// The table of trials for the terminal, or with the fixed columns of --format csv. A cost that is
-/// the same for all rows has no column.
-DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) {
+/// A cost that is the same for all rows has no column.
+DataTable trials_table(const Advice& advice, const TrialList& trials) {
   const RemedyTrial& unchanged = advice.trials[advice.as_it_is];
   DataTable table{.rows = std::vector<std::vector<TableCell>>(trials.size())};
   const auto add = [&](TableColumn column, const auto& cell) {
     table.columns.push_back(std::move(column));
     for (std::size_t i = 0; i < trials.size(); ++i) table.rows[i].emplace_back(cell(*trials[i]));
   };
-  const auto add_cost = [&](const char* title, const auto& cell) {
-    const auto differs = [&](const RemedyTrial* t) { return cell(*t) != cell(unchanged); };
-    if (std::ranges::any_of(trials, differs)) add({title, Align::right, "", true}, cell);
+  const auto add_cost = [&](const char* title, std::string csv_title, const auto& cell) {
+    const auto differs = [&](const RemedyTrial* t) {
+      return cell(*t).text != cell(unchanged).text;
+    };
+    if (std::ranges::any_of(trials, differs))
+      add({title, Align::right, std::move(csv_title), true}, cell);
   };
-  const auto usage = [](auto& t) { return NumberCell{"", t.used, t.letters, false}; };
-  if (csv) {
-    add({"remedies"},
-        [](const RemedyTrial& t) { return t.remedies.empty() ? "as it is" : trial_name(t); });
-    add({"of the limit"}, usage);
-    add({"breaks first"}, [&](auto& t) {
-      const std::string& metric = advice.objective[t.nearest].metric;
-      return metric == kFailedShare ? metric : column_titles({&metric, 1}).front();
-    });
-  } else {
-    add({"change"}, trial_name);
-    for (std::size_t i = 0; i < advice.objective.size(); ++i) {
-      const std::string& metric = advice.objective[i].metric;
-      const auto cell = [&](auto& t) { return NumberCell{metric, t.parts[i], "", false}; };
-      add({metric_label(metric), Align::right}, cell);
-    }
-    if (advice.goal != AdviceGoal::slo) {
-      add({"p99", Align::right}, [](auto& t) { return NumberCell{kP99, t.p99_us, "", false}; });
-    }
+  add({"change"}, trial_name);
+  for (std::size_t i = 0; i < advice.objective.size(); ++i) {
+    const std::string& metric = advice.objective[i].metric;
+    const auto cell = [&](auto& t) { return NumberCell{metric, t.parts[i], "", false}; };
+    add({metric_label(metric), Align::right, dotted_name(metric)}, cell);
   }
-  for (const auto& cost : kRelativeCosts) {
-    add_cost(cost.first, [&](const RemedyTrial& t) -> std::string {
-      const double more = std::round(100 * (t.cost.*cost.second / unchanged.cost.*cost.second - 1));
-      return std::isnan(more) ? "-" : more == 0 ? "same" : fmt::format("{:+.0f}%", more);
+  if (advice.goal != AdviceGoal::slo) {
+    add({"p99", Align::right, "p99_us"},
+        [](auto& t) { return NumberCell{kP99, t.p99_us, "", false}; });
+  }
+  for (const RelativeCost& cost : kRelativeCosts) {
+    add_cost(cost.name, cost.csv_title, [&](const RemedyTrial& t) {
+      const double ratio = t.cost.*cost.value / unchanged.cost.*cost.value;
+      const double more = std::round(100 * (ratio - 1));
+      return NumberCell{.value = {ratio},
+                        .text = std::isnan(more) ? "-"
+                                : more == 0      ? "same"
+                                                 : fmt::format("{:+.0f}%", more)};
     });
   }
-  add_cost("stale reads",
-           [&](auto& t) { return (csv ? readable_percent : format_percent)(t.cost.stale_reads); });
-  if (!csv) {
-    add({"seeds met", Align::right, "", true},
-        [](auto& t) { return fmt::format("{} of {}", t.kept, t.seeds); });
-    add({"of the limit", Align::right, "", true}, usage);
-  }
-  add({"worth its cost", Align::right, "", true}, [](auto& t) { return t.dominated ? "" : "*"; });
+  add_cost("stale reads", "stale_read_fraction", [](auto& t) {
+    return NumberCell{.value = {t.cost.stale_reads}, .text = format_percent(t.cost.stale_reads)};
+  });
+  add({"seeds met", Align::right, "seeds_met_fraction", true}, [](auto& t) {
+    return NumberCell{.value = {ratio(t.kept, t.seeds)},
+                      .text = fmt::format("{} of {}", t.kept, t.seeds)};
+  });
+  add({"of the limit", Align::right, "limit_fraction", true},
+      [](auto& t) { return NumberCell{"", t.used, t.letters, false}; });
+  add({"worth its cost", Align::right, "worth_its_cost", true}, [](auto& t) {
+    return NumberCell{.value = {t.dominated ? 0.0 : 1.0}, .text = t.dominated ? "" : "*"};
+  });
   return table;
 }
 
@@ -277,7 +282,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
   for (const RemedyTrial& t : advice.trials) all.push_back(&t);
   Document doc;
   if (const TrialList top = trials_to_show(advice); all.size() > 1) {
-    doc.table(trials_table(advice, top, false), TableIn::terminal);
+    doc.table(trials_table(advice, top), TableIn::terminal);
     for (const RemedyTrial* t : top) {
       if (!t->challenge_failure.empty())
         doc.note(trial_name(*t) + " does not hold: " + t->challenge_failure);
@@ -292,8 +297,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
   for (const RejectedChange& change : advice.rejected)
     doc.note(fmt::format("{} was not tried: {}", change.name, change.reason));
   doc.heading("All trials", Verbosity::verbose)
-      .table(trials_table(advice, all, false), TableIn::all_but_csv, Verbosity::verbose)
-      .table(trials_table(advice, all, true), TableIn::csv)
+      .table(trials_table(advice, all), TableIn::all, Verbosity::verbose)
       .blank_line()
       .append(warnings_document(advice.assessment->warnings))
       .verbatim(file.empty() ? "" : "Config: " + file);

@@ -119,7 +119,7 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   std::ranges::move(move_time_metrics(), std::back_inserter(all));
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));
-    all.emplace_back(kExpectedTop10Share);
+    all.insert(all.end(), {kExpectedTop10Share, kServingCpuDemand});
     std::ranges::move(hottest_key_share_metrics(), std::back_inserter(all));
     std::ranges::move(challenge_columns(), std::back_inserter(all));
     std::ranges::move(demand_detail_metrics(*config.first), std::back_inserter(all));
@@ -129,8 +129,10 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
         operation_of_metric(all.emplace_back(column_metric(criteria.rank_by)));
     if (!ranked.empty()) all.push_back(operation_error_rate(ranked));
   }
-  for (const Operation& operation : config.first->operations())
+  for (const Operation& operation : config.first->operations()) {
     all.push_back(operation_error_rate(escape_pointer_segment(operation.name)));
+    all.push_back(busiest_node_share_metric(operation.name));
+  }
   return all;
 }
 

@@ -124,7 +124,8 @@ DataTable breakeven_table(const Breakeven& found, const BreakevenOptions& axis) 
     table.columns.push_back({selection_text(p), Align::right});
   }
   for (std::size_t i = 0; i < found.values.size(); ++i) {
-    table.rows.push_back({format_setting_value(axis, found.values[i])});
+    table.rows.push_back({NumberCell{.value = {found.values[i]},
+                                     .text = format_setting_value(axis, found.values[i])}});
     for (const Estimate& e : found.figures[i]) {
       table.rows.back().emplace_back(NumberCell{axis.metric, e});
     }
@@ -139,7 +140,7 @@ DataTable best_designs_table(const BreakevenMap& map) {
   for (const double value : map.rows[0].found.values) {
     table.columns.push_back({format_setting_value(map.options, value)});
   }
-  table.columns.push_back({"crossover", Align::left, "turns at"});
+  table.columns.push_back({"crossover"});
   for (const auto& [second_at, found] : map.rows) {
     std::vector<TableCell>& row =
         table.rows.emplace_back(1, format_setting_value(*map.second, second_at));

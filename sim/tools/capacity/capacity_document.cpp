@@ -157,8 +157,8 @@ class CapacityWriter {
     if (found_.waiting_clients) doc_.text("Load: open-loop arrivals replace closed-loop clients");
   }
 
-  /// The values of the swept settings, then the limit and the utilizations. CSV has the released
-  /// columns and the config's order; other formats have the best design first.
+  /// The values of the swept settings, then the limit and the utilizations. CSV has the config's
+  /// order; other formats have the best design first.
   DataTable make_results_table(bool csv) const {
     std::vector<Selection> designs;
     for (const SustainedLoad& c : found_.points) designs.push_back(c.values);
@@ -168,37 +168,39 @@ class CapacityWriter {
     if (config_.challenges.size() <= 1 && std::ranges::contains(swept, kPointName))
       swept = {std::string{kPointName}};
     DataTable table;
-    for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
-    table.columns.push_back(options_.rate
-                                ? TableColumn{"nodes", Align::right}
-                                : TableColumn{"max throughput", Align::right, "requests/s"});
+    for (const std::string& title : setting_titles(swept))
+      table.columns.push_back({title, Align::left, dotted_name(swept[table.columns.size()])});
+    table.columns.push_back(
+        options_.rate ? TableColumn{"nodes", Align::right}
+                      : TableColumn{"max throughput", Align::right, "max_throughput_per_s"});
     if (!csv && ranking_seeds() > 1)
       table.columns.push_back({fmt::format("mean of {} seeds", ranking_seeds()), Align::right});
-    if (!csv) table.columns.push_back({"with headroom", Align::right});
-    table.columns.push_back({"max CPU", Align::right, "busiest node"});
-    table.columns.push_back({"mean CPU", Align::right, "mean node"});
+    if (!options_.rate)
+      table.columns.push_back({"with headroom", Align::right, "rate_with_headroom_per_s"});
+    table.columns.push_back({"max CPU", Align::right, "max_cpu_fraction"});
+    table.columns.push_back({"mean CPU", Align::right, "mean_cpu_fraction"});
     const bool names_limits = std::ranges::any_of(found_.points, [](const SustainedLoad& c) {
       return std::ranges::any_of(c.trials,
                                  [](const ListedTrial& trial) { return !trial.challenge.empty(); });
     });
     if (names_limits) {
-      table.columns.push_back({"limited by"});
+      table.columns.push_back({"limited by", Align::left, "limiting_challenge"});
     } else if (!csv) {
       table.columns.push_back({"imbalance", Align::right});
     }
+    const std::string none = csv ? "" : "-";
     const auto add_row = [&](const SustainedLoad& c) {
       std::vector<TableCell>& row = table.rows.emplace_back();
       for (const std::string& setting : swept) {
         const std::string* value = selected_value(c.values, setting);
-        row.emplace_back(value == nullptr ? "-"
+        row.emplace_back(value == nullptr ? none
                          : csv            ? value_text(*value)
                                           : setting_value_label(setting, *value));
       }
       std::ranges::move(result_cells(c, csv), std::back_inserter(row));
       if (!names_limits) return;
-      row.resize(table.columns.size(), TableCell{"-"});
-      row.back() = c.limiting_challenge.empty() ? "the minimum size" : c.limiting_challenge;
-      if (c.limiting_challenge.empty() && !options_.rate) row.back() = "-";
+      row.resize(table.columns.size(), TableCell{none});
+      row.back() = c.limiting_challenge.empty() ? none : c.limiting_challenge;
     };
     if (csv || ranking_.conditions_only) {
       std::ranges::for_each(found_.points, add_row);
@@ -213,12 +215,13 @@ class CapacityWriter {
   }
 
   std::vector<TableCell> result_cells(const SustainedLoad& design, bool csv) const {
-    if (!design.error.empty()) return {csv ? "-" : "0"};
+    if (!design.error.empty()) return {options_.rate ? "" : "0"};
     if (csv) {
-      return {options_.rate ? TableCell{std::to_string(design.nodes)}
-                            : NumberCell{kMaxThroughput, {design.max_rate}},
-              readable_percent(design.hottest_utilisation) + " busy",
-              readable_percent(design.mean_utilisation)};
+      std::vector<TableCell> cells{csv_number(options_.rate ? design.nodes : design.max_rate)};
+      if (!options_.rate) cells.emplace_back(csv_number(design.rate_with_headroom));
+      cells.insert(cells.end(),
+                   {csv_number(design.hottest_utilisation), csv_number(design.live_utilization)});
+      return cells;
     }
     // A unit that the column shares could round the rate up.
     std::vector<TableCell> cells{format_rate(design.max_rate)};

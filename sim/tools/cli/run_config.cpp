@@ -25,6 +25,7 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/runs/summarize_run.h"
 #include "sim/tools/runs/trials.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/search/design_throughput.h"
@@ -34,6 +35,7 @@
 #include "sim/tools/stored/migrate.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/command_cost.h"
+#include "sim/tools/sweep/design_summaries.h"
 #include "sim/tools/sweep/rerun_comparison.h"
 #include "sim/tools/sweep/shared_sweep.h"
 #include "sim/tools/sweep/sweep_document.h"
@@ -163,7 +165,8 @@ class ConfigRun {
       measure_max_throughput_if_requested(config_, 0, runs[0]);
       finished.carried_per_s = runs[0].max_throughputs;
       finished.throughput = runs[0].throughput;
-      assessment = assess(config_, runs, {}, warnings_);
+      finished.summary = runs[0].summary = summarize_run(runs[0], finished.config, slo);
+      assessment = assess(config_, runs, {.objective = slo}, warnings_);
       finished.assessment = json_text(caveats_json(assessment));
       finished.warnings = assessment.warnings;
       finished.question = config_.question;
@@ -198,6 +201,10 @@ class ConfigRun {
       if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
       Document doc = scenario_setup_summary(config_, runs[0].metrics);
       doc.append(run_document(result, shown));
+      if (result.summary) {
+        doc.table(design_summaries_table(config_, runs, assessment.ranking, config_.show),
+                  TableIn::csv);
+      }
       doc.append(advisor::plan_sections(scenario, verbosity_));
       doc.append(warnings_and_files_document(assessment.warnings, files));
       print_document(session_, doc.append(run_summary(result, slo, verbosity_)).summary(authored),

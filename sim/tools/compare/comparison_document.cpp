@@ -34,15 +34,15 @@ std::string point_prefix(const Selection& point) {
 }
 
 /// A relative change with its confidence interval: "+12.0% (+8.1% to +16.2%)", or from a factor of
-/// 3 on "150x (141 to 158)". `csv` selects the stable CSV wording.
-std::string relative_change_text(const Change& c, bool csv = false) {
+/// 3 on "150x (141 to 158)".
+std::string relative_change_text(const Change& c) {
   const double ratio = c.relative.value + 1;
   if (!std::isfinite(ratio)) return "-";
   const bool large = ratio >= 3;
   const auto text = [&](double r) {
     return large ? readable_ratio(r) : fmt::format("{:+.1f}%", (r - 1) * 100);
   };
-  std::string change = text(ratio) + (!large ? "" : csv ? " times" : "x");
+  std::string change = text(ratio) + (large ? "x" : "");
   if (std::isnan(c.times.low)) return change;
   const std::string low = text(c.times.low);
   if (std::isinf(c.times.high)) return fmt::format("{} ({} or more)", change, low);
@@ -50,11 +50,13 @@ std::string relative_change_text(const Change& c, bool csv = false) {
   return low == high ? change : fmt::format("{} ({} to {})", change, low, high);
 }
 
-std::string change_cell_text(const Change& change, bool csv) {
-  if (change.none()) return "none";
-  if (!change.differs) return csv ? "can't tell" : "not significant";
-  if (csv) return relative_change_text(change, csv) + (change.luck ? " or luck" : "");
-  return relative_change_text(change) + (change.needs_more_seeds() ? ", 1 seed" : "");
+TableCell relative_change_cell(const Change& change) {
+  return NumberCell{
+      .value = {change.relative.value, NAN, change.times.low - 1, change.times.high - 1},
+      .text = change.none() ? "none"
+              : !change.differs
+                  ? "not significant"
+                  : relative_change_text(change) + (change.needs_more_seeds() ? ", 1 seed" : "")};
 }
 
 /// A change as one line: "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
@@ -97,33 +99,36 @@ TableCell compared_value_cell(const Change& change) {
   return compared_number_cell(change.metric, change.after, change.letter_after);
 }
 
+constexpr const char* kRelativeChange = "change_fraction";
+
 /// The cells that follow the label of a change's metric.
-using ChangeCells = std::function<std::vector<TableCell>(const Change&, bool csv)>;
+using ChangeCells = std::function<std::vector<TableCell>(const Change&)>;
 
 /// A row per change. CSV has one table; other formats have one per point, headed by its name.
 Document metric_change_tables(const std::vector<Change>& changes,
-                              const std::vector<std::string>& titles, const ChangeCells& cells,
+                              const std::vector<TableColumn>& values, const ChangeCells& cells,
                               bool exported) {
   std::vector<std::string> metrics;
   for (const Change& c : changes) append_unique(metrics, c.metric);
   const std::vector<std::string> labels = column_headings(metrics);
-  const std::vector<std::string> csv_labels = column_titles(metrics);
   const auto table_with = [&](std::vector<TableColumn> columns) {
-    for (const std::string& title : titles) columns.push_back({title, Align::right});
+    columns.append_range(values);
     return DataTable{std::move(columns)};
   };
   Document doc;
   DataTable csv = table_with({{"metric"}, {"at"}});
+  const bool has_verdicts = values.back().csv_title == kRelativeChange;
+  if (has_verdicts) csv.columns.push_back({"significant"});
   for (auto c = changes.begin(); c != changes.end();) {
     const Selection& point = c->point;
     DataTable table = table_with({{point.empty() ? "metric" : compared_point_name(point)}});
     for (; c != changes.end() && c->point == point; ++c) {
       const auto m =
           static_cast<std::size_t>(std::ranges::find(metrics, c->metric) - metrics.begin());
-      std::ranges::move(cells(*c, false),
-                        std::back_inserter(table.rows.emplace_back(1, labels[m])));
-      csv.rows.push_back({csv_labels[m], selection_text(point) + challenge_suffix(point)});
-      std::ranges::move(cells(*c, true), std::back_inserter(csv.rows.back()));
+      std::ranges::move(cells(*c), std::back_inserter(table.rows.emplace_back(1, labels[m])));
+      csv.rows.push_back({dotted_name(c->metric), selection_text(point) + challenge_suffix(point)});
+      std::ranges::move(cells(*c), std::back_inserter(csv.rows.back()));
+      if (has_verdicts) csv.rows.back().emplace_back(c->is_significant() ? "1" : "0");
     }
     doc.blank_line().table(std::move(table), exported ? TableIn::all_but_csv : TableIn::terminal);
   }
@@ -134,7 +139,7 @@ Document metric_change_tables(const std::vector<Change>& changes,
 Document side_by_side_tables(std::span<const ComparedResult> all) {
   std::vector<std::string> paths{all[0].before};
   for (const ComparedResult& c : all) paths.push_back(c.after);
-  const auto cells = [&](const Change& first, bool) {
+  const auto cells = [&](const Change& first) {
     std::vector<TableCell> row{baseline_value_cell(first)};
     for (const ComparedResult& c : all) {
       const auto same = std::ranges::find_if(c.changes, [&](const Change& other) {
@@ -144,7 +149,9 @@ Document side_by_side_tables(std::span<const ComparedResult> all) {
     }
     return row;
   };
-  return metric_change_tables(all[0].changes, unique_file_stems(paths), cells, true);
+  std::vector<TableColumn> results;
+  for (const std::string& name : unique_file_stems(paths)) results.push_back({name, Align::right});
+  return metric_change_tables(all[0].changes, results, cells, true);
 }
 
 /// Such as "data lost 16.9%"; of a sweep, its worst point's.
@@ -240,11 +247,13 @@ Document result_vs_baseline_document(const ComparedResult& compared, bool is_onl
   if (!compared.runs.empty()) doc.text("Seeds: " + compared.runs);
   std::vector<Change> changes = compared.changes;
   if (!is_only_result) std::erase_if(changes, [](const Change& c) { return !c.differs; });
-  const auto cells = [](const Change& c, bool csv) {
+  const auto cells = [](const Change& c) {
     return std::vector<TableCell>{baseline_value_cell(c), compared_value_cell(c),
-                                  change_cell_text(c, csv)};
+                                  relative_change_cell(c)};
   };
-  doc.append(metric_change_tables(changes, {"before", "after", "change"}, cells, is_only_result));
+  const std::vector<TableColumn> columns{
+      {"before", Align::right}, {"after", Align::right}, {"change", Align::right, kRelativeChange}};
+  doc.append(metric_change_tables(changes, columns, cells, is_only_result));
   if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
   if (std::ranges::contains(changes, kMaxThroughput, &Change::metric)) {
     doc.note(max_throughput_note(compared.before, compared.assessment_before.ranking));

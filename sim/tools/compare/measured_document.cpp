@@ -94,32 +94,37 @@ std::string measurement_label(const MeasuredPoint& p) {
   return measured_operation_name(p) + (std::isnan(p.rate) ? "" : " at " + format_rate(p.rate));
 }
 
-std::string prediction_error_text(const MeasuredStatistic& s) {
+TableCell prediction_error_cell(const MeasuredStatistic& s) {
   if (!std::isfinite(s.predicted)) return "";
-  return fmt::format("{:+.0f}%", 100 * (s.predicted / s.median - 1));
+  const double error = s.predicted / s.median - 1;
+  return NumberCell{.value = {error}, .text = fmt::format("{:+.0f}%", 100 * error)};
 }
 
 DataTable predictions_table(const std::vector<MeasuredPoint>& points) {
   const bool by_time = !std::isnan(points[0].time_s);
   DataTable table{{{"operation"},
-                   {by_time ? "from" : "ops/s", Align::right, by_time ? "" : "requests/s"},
-                   {""},
+                   {by_time ? "from" : "ops/s", Align::right, by_time ? "from_s" : "offered_per_s"},
+                   {"", Align::left, "statistic"},
                    {"measured", Align::right},
                    {"predicted", Align::right},
-                   {"difference", Align::right}}};
+                   {"difference", Align::right, "difference_fraction"}}};
   bool repeated = false;
   for (const MeasuredPoint& p : points) {
-    const std::string rate = std::isnan(p.rate) ? "" : readable_count(p.rate);
+    TableCell load = "";
+    if (!std::isnan(p.rate)) load = NumberCell{.value = {p.rate}, .text = readable_count(p.rate)};
+    if (by_time) load = NumberCell{.value = {p.time_s}, .text = readable_seconds(p.time_s)};
     for (const MeasuredStatistic& s : p.statistics) {
       const char* unit = s.name == "throughput" ? kGoodput : kP99;
-      table.rows.push_back({measured_operation_name(p), by_time ? readable_seconds(p.time_s) : rate,
-                            s.name, NumberCell{unit, {s.median}}, NumberCell{unit, {s.predicted}},
-                            prediction_error_text(s)});
-      if (s.spread > 0) table.rows.back().emplace_back(readable_percent(s.spread));
+      table.rows.push_back({measured_operation_name(p), load, s.name, NumberCell{unit, {s.median}},
+                            NumberCell{unit, {s.predicted}}, prediction_error_cell(s)});
+      if (s.spread > 0) {
+        table.rows.back().emplace_back(
+            NumberCell{.value = {s.spread}, .text = readable_percent(s.spread)});
+      }
       repeated = repeated || s.spread > 0;
     }
   }
-  if (repeated) table.columns.push_back({"spread", Align::right, "measurements differ by"});
+  if (repeated) table.columns.push_back({"spread", Align::right, "spread_fraction"});
   return table;
 }
 
@@ -166,9 +171,10 @@ Document measured_document(const MeasuredComparison& comparison, const std::stri
       const double error = std::abs(s.predicted / s.median - 1);
       if (!(error > max_error)) continue;
       max_error = error;
-      summary = fmt::format("Largest prediction error: {} in {} of {}",
-                            std::isinf(error) ? "unbounded" : prediction_error_text(s), s.name,
-                            measurement_label(p));
+      summary =
+          fmt::format("Largest prediction error: {} in {} of {}",
+                      std::isinf(error) ? "unbounded" : cell_text(prediction_error_cell(s), false),
+                      s.name, measurement_label(p));
     }
   }
   doc.blank_line();

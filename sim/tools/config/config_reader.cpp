@@ -101,7 +101,6 @@ class ConfigReader {
         add_sweep_point(values, {{setting, value}});
     }
     fit_.finish(errors_.list);
-    record_columns_of_left_out_designs();
     if (config_.points.empty() && !errors_.list.empty()) return;
     warn_of_idle_planner_plugins(config_);
     reject_unused_lab_section(root);
@@ -207,7 +206,6 @@ class ConfigReader {
                                         root, config_.columns, known_, errors_);
     unrecorded_ = std::move(sweep.unrecorded);
     config_.notes.by_simplicity = std::move(sweep.by_simplicity);
-    resolution_->last_columns = std::move(sweep.last_columns);
     std::ranges::move(sweep.overridden, std::back_inserter(merged_.overridden));
     compares_designs_ = sweep.compares_all_designs;
     if (!sweep.replaces_designs.empty()) {
@@ -229,22 +227,6 @@ class ConfigReader {
     for (const JsonValue& column : columns->elements) {
       const std::string setting = to_json_pointer(read_string_setting(column, kAt, errors_));
       if (known_.check(setting, column, kAt, errors_)) append_unique(config_.columns, setting);
-    }
-  }
-
-  void record_columns_of_left_out_designs() {
-    const std::vector<std::string> swept = config_.swept_settings();
-    for (const std::string& setting : fit_.settings_of_left_out_designs()) {
-      if (!unrecorded_.contains(setting) && !std::ranges::contains(swept, setting))
-        resolution_->left_out_columns.push_back(setting);
-    }
-  }
-
-  void record_operations(const Point& point, const Scenario& scenario) {
-    if (value_at(point.config, "/workload/trace") != nullptr) return;
-    for (const Operation& o : scenario.operations()) {
-      if (scenario.workload().may_have(o.name))
-        resolution_->operations[point.values].emplace_back(o.name);
     }
   }
 
@@ -464,7 +446,6 @@ class ConfigReader {
     }
     has_study_ = has_study_ || scenario.study() != nullptr;
     if (names_metrics_) metrics_.add(scenario);
-    record_operations(point, scenario);
     const auto process =
         std::ranges::find(report.values, "/workload/arrivals/process", &ResolvedValue::pointer);
     const Point first{

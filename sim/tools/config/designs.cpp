@@ -167,8 +167,6 @@ class DesignExpander {
     SweepValues values = design.values;
     for (const auto& value : values) {
       const bool is_recorded = columns_.empty() ? names_point : is_column(value.first);
-      if (is_recorded && design.is_late_addition() && !recorded_.contains(value.first))
-        sweep_.last_columns.push_back(value.first);
       (is_recorded ? recorded_ : sweep_.unrecorded).insert(value.first);
     }
     if (names_point) values.emplace(values.begin(), std::string{kPointName}, design.name);

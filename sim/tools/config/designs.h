@@ -25,8 +25,6 @@ struct DesignedSweep {
   /// The values of the config's one design that every combination replaces.
   OverriddenValues overridden{};
   std::vector<std::string> by_simplicity{};  ///< the names of all designs
-  /// The settings that only late additions have; see NamedDesign. They end the rows of CSV files.
-  std::vector<std::string> last_columns{};
 };
 
 /// A combination gets the design that its "/design" or else the config's `design` names, and its

@@ -132,9 +132,7 @@ bool ProblemFit::admit_design(const JsonValue& point, const SweepValues& values,
   if (reason.empty()) return true;
   append_unique(unavailable_[reason], '"' + design->text + '"');
   runs_unavailable_ = is_selected;
-  if (is_selected) return true;
-  for (const auto& value : values) append_unique(left_out_settings_, value.first);
-  return false;
+  return is_selected;
 }
 
 void ProblemFit::fit_to_data_model(Point& point, ReadScenario& read, bool is_selected) {
@@ -272,9 +270,7 @@ void ProblemFit::finish(std::vector<Problem>& errors) {
   std::vector<std::string>& lines = config_.notes.lines;
   if (!unserved_designs_.empty() && !runs_unavailable_ && errors.empty()) {
     std::erase_if(config_.points, [&](const Point& p) {
-      if (!unserved_designs_.contains(without_challenge(p.values))) return false;
-      for (const auto& value : p.values) append_unique(left_out_settings_, value.first);
-      return true;
+      return unserved_designs_.contains(without_challenge(p.values));
     });
     if (!config_.points.empty()) config_.first = std::make_shared<Scenario>(config_.scenario(0));
   }

@@ -38,11 +38,6 @@ class ProblemFit {
   /// a sweep can face a challenge.
   void finish(std::vector<Problem>& errors);
 
-  /// Complete after finish().
-  const std::vector<std::string>& settings_of_left_out_designs() const {
-    return left_out_settings_;
-  }
-
  private:
   bool has_fixed_time_to_adapt(const Point& point, const Scenario& scenario) const;
   void note_faster_detection(const Point& point, const Scenario& scenario);
@@ -54,7 +49,6 @@ class ProblemFit {
   std::map<std::string, std::vector<std::string>> unavailable_;
   bool runs_unavailable_{};
   std::set<Selection> unserved_designs_;
-  std::vector<std::string> left_out_settings_;
   std::vector<std::string> lengthened_;  ///< the quoted names of challenges
   std::set<Duration> times_to_adapt_;
 };

@@ -25,11 +25,6 @@ struct Resolution {
   std::vector<Problem> notes{};  ///< on the values that were overridden deliberately
   /// The challenges that state a rate or the devices, which takes precedence over a search's rate.
   std::vector<std::string> challenges_with_own_load{};
-  std::vector<std::string> last_columns{};  ///< see DesignedSweep
-  /// The swept settings that only the designs have which the product or a shard list rules out.
-  std::vector<std::string> left_out_columns{};
-  /// By point, the operations of its mix and its extra requests; none for a trace.
-  std::map<Selection, std::vector<std::string>> operations{};
   /// The replication factor to which `data_size` refers, if some point has another; otherwise 0.
   std::uint32_t data_size_replicas{};
   /// The core count at which `node_rate` was stated, if the sweep varies the cores; otherwise 0.

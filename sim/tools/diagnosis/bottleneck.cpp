@@ -117,6 +117,14 @@ class BottleneckDiagnoser {
     return m_.value_or(std::string{description_of(kind).utilization}, 0);
   }
 
+  /// Several nodes may be saturated, so the longest waits need not be at the most overloaded one.
+  std::string busier_node_clause(std::uint32_t node) const {
+    const double busiest = m_[kBusiestNode];
+    if (busiest == node || max_cpu_ <= kSaturated || m_.needs().demand[ResourceKind::cpu] <= 1)
+      return {};
+    return fmt::format("; node {:.0f} has the highest demand", busiest);
+  }
+
   bool is_disk_saturated() const {
     return std::fmax(max_use_of(ResourceKind::disk), max_use_of(ResourceKind::disk_writes)) >
            kLimitingUtilization;
@@ -423,8 +431,8 @@ class BottleneckDiagnoser {
     const auto on_node = [&](Bottleneck what, const std::string& cause, const char* advice) {
       return Finding{
           what,
-          fmt::format("{}: node {} at {} CPU", cause, wait.node.value_or(0),
-                      format_percent(wait.node_cpu)),
+          fmt::format("{}: node {} at {} CPU{}", cause, wait.node.value_or(0),
+                      format_percent(wait.node_cpu), busier_node_clause(wait.node.value_or(0))),
           fmt::format("Mean CPU{} is {}. {}", by_shard ? " of each shard's busiest node" : "",
                       format_percent(mean_cpu), advice)};
     };

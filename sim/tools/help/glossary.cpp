@@ -1,9 +1,15 @@
 #include "sim/tools/help/glossary.h"
 
+#include <string>
+
+#include "sim/tools/values/result_summary.h"
+
 namespace shardsim {
 
-std::span<const GlossaryEntry> glossary() {
-  static const std::vector<GlossaryEntry> entries{
+namespace {
+
+std::vector<GlossaryEntry> terms_and_labels() {
+  return {
       // Terms of the field, and products.
       {{"service level objective", "SLA"},
        "Bounds on latency and errors that a design must meet.",
@@ -100,7 +106,7 @@ std::span<const GlossaryEntry> glossary() {
        "Modeled by the partitioned log and the consumers of the system `analytics`.",
        {"/cluster/node/database", "/metrics/analytics/consumers/lag_us/p99"}},
 
-      // Labels and column titles, including those that only --format csv still has.
+      // Labels and column titles.
       {{"column", "role"},
        "A column of a data file, and what `fit` uses it for. In a sharding plan, a table's role is "
        "a family of distributed tables, reference or single shard."},
@@ -147,11 +153,13 @@ std::span<const GlossaryEntry> glossary() {
       {{"master"}, "A node of a Redis or Valkey shard list that owns hash slots."},
       {{"partition of each key"}, "The partition or slot of a key; the same under every seed."},
       {{"p99.9"}, "The latency that 99.9% of the requests stay within."},
-      {{"unbounded", "never"},
+      {{"unbounded"},
        "The percentile falls on a request that failed or was unfinished at the end."},
-      {{"hottest node", "busiest node", "mean node", "median node", "coolest node", "busy", "CPU"},
+      {{"busiest node's share"},
+       "The share of an operation's replica requests that one node gets; 1/n on n even nodes.",
+       {"/metrics/demand/ops/<operation>/busiest_node_fraction"}},
+      {{"hottest node", "mean node", "median node", "coolest node", "busy", "CPU"},
        "CPU utilization: of the most loaded, the average, the median or the least loaded node."},
-      {{"requests/s"}, "The highest rate that meets the SLO or, without one, lets no queue grow."},
       {{"headroom"},
        "100% minus the highest demand on any resource, without the streaming of moves."},
       {{"load margin"},
@@ -166,25 +174,23 @@ std::span<const GlossaryEntry> glossary() {
       {{"worst operation", "p99 before"},
        "The operation whose p99 rises most during an event, and its p99 before that event."},
       {{"screened"}, "Whether the cell is an estimate from a short run of --quick."},
-      {{"remedies"}, "The candidate changes that `advise` tried, alone or combined."},
       {{"of the limit"}, "The measured value over the SLO's bound; the SLO is met up to 1."},
       {{"to change", "ops/s before", "refused before"},
        "The statements that a plan's work list changes; and for the SQL as it is, the estimated "
        "max "
        "throughput and the share of the calls that the product refuses.",
        {"/table/sql", "/metrics/table/calls/refused_fraction"}},
-      {{"breaks first"}, "The part of the SLO that is closest to its bound."},
       {{"node-hours"}, "The total node time, relative to the unchanged config."},
       {{"worth its cost"}, "A star marks changes that no other beats at the same or lower cost."},
       {{"highest rate", "limited by"},
        "The highest rate at which a design holds in every challenge, and the challenge that fails "
        "beyond it."},
       {{"with headroom"}, "The highest rate at which a design also keeps the wanted headroom."},
-      {{"crossover", "turns at"}, "The value from which another design is the best."},
+      {{"crossover"}, "The value from which another design is the best."},
       {{"before", "after"}, "The means of the baseline and of the other result."},
-      {{"change", "can't tell"},
+      {{"change", "change_fraction", "significant"},
        "The change of the mean with its 95% confidence interval, if it is significant."},
-      {{"slowest", "took", "client", "at", "point"},
+      {{"slowest", "client", "at", "point"},
        "Columns of the slowest requests in `why`: the latency, the wait at the client, the "
        "intended start, and the point of the sweep."},
       {{"published", "measured", "allowed", "from"},
@@ -192,7 +198,7 @@ std::span<const GlossaryEntry> glossary() {
        "the location in the source."},
       {{"predicted", "difference"},
        "The simulated value, and its deviation from that of a real system."},
-      {{"measurements differ by", "spread"},
+      {{"spread"},
        "The spread of repeated measurements, which limits the accuracy of any prediction."},
       {{"metric"}, "A measured value; `list metrics` has the full names."},
       {{"setting", "value", "in the config"},
@@ -215,7 +221,35 @@ std::span<const GlossaryEntry> glossary() {
        "Work that outlasts its request: consumer lag, undelivered fan-out, index lag."},
       {{"even load"}, "The number of nodes that would suffice without load imbalance."},
       {{"seeds met"}, "The number of seeds under which the SLO is met."},
+      {{"design", "challenge", "seeds", "rank", "resource", "bounds"},
+       "Columns of a summary: the point of the sweep, its runs, its place among its rivals, the "
+       "resource with the highest demand, and the fields that are inexact."},
+      {{"max_cpu_fraction", "rate_with_headroom_per_s", "limiting_challenge"},
+       "Columns of `capacity`: the utilization of the most loaded node at the limit, the highest "
+       "rate with headroom, and the challenge that fails beyond the limit."},
   };
+}
+
+}  // namespace
+
+std::span<const GlossaryEntry> glossary() {
+  static const std::vector<std::string> interval_columns = [] {
+    std::vector<std::string> names;
+    for (const SummaryFieldDescription& f : kSummaryFields) {
+      for (const char* end : {"_low", "_high"}) names.push_back(std::string{f.name} + end);
+    }
+    return names;
+  }();
+  static const std::vector<GlossaryEntry> entries = [] {
+    std::vector<GlossaryEntry> all = terms_and_labels();
+    // A name of one word is a term or a setting already.
+    for (const SummaryFieldDescription& f : kSummaryFields) {
+      if (std::string_view{f.name}.contains('_')) all.push_back({{f.name}, f.meaning});
+    }
+    all.push_back({{interval_columns.begin(), interval_columns.end()},
+                   "An end of the confidence interval of a summary's value over the seeds."});
+    return all;
+  }();
   return entries;
 }
 

@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
-#include "sim/config/quantities.h"
+#include "sim/metrics/metric_sink.h"
 #include "sim/records/csv_text.h"
 #include "sim/tools/output/common_unit.h"
 #include "sim/tools/output/latex_text.h"
@@ -148,20 +148,8 @@ std::string markdown_escaped(const std::string& text) {
 
 std::string csv_escaped(const std::string& text) { return format_csv_cell(text); }
 
-/// A difference such as +12%, which scripts read as it is and no spreadsheet takes for a formula.
-bool is_signed_percentage(std::string_view text) {
-  return (text.starts_with('+') || text.starts_with('-')) && parse_percent(text.substr(1)) >= 0.0;
-}
-
 std::string significance_letters_suffix(const NumberCell& cell) {
   return cell.letters.empty() || std::isnan(cell.value.value) ? "" : " " + cell.letters;
-}
-
-/// CSV cells are released, so numbers keep this format: "330,000 ± 22,000/s b".
-std::string csv_cell_text(const TableCell& cell) {
-  const auto* number = std::get_if<NumberCell>(&cell);
-  if (number == nullptr) return std::get<std::string>(cell);
-  return format_csv_estimate(number->metric, number->value) + significance_letters_suffix(*number);
 }
 
 struct TableRowFormat {
@@ -169,21 +157,15 @@ struct TableRowFormat {
   const char* separator;
   const char* end;
   std::string (*escape)(const std::string&);
-  bool csv{};
 
-  /// The first `name_cells` may hold the user's text.
-  std::string format_row(std::vector<std::string> cells, std::size_t name_cells = SIZE_MAX) const {
-    for (std::size_t i = 0; i < cells.size(); ++i) {
-      if (!csv || i < name_cells || !is_signed_percentage(cells[i])) cells[i] = escape(cells[i]);
-    }
+  std::string format_row(std::vector<std::string> cells) const {
+    for (std::string& cell : cells) cell = escape(cell);
     return fmt::format("{}{}{}\n", begin, fmt::join(cells, separator), end);
   }
 
   std::string format_header(const DataTable& table) const {
     std::vector<std::string> titles;
-    for (const TableColumn& c : table.columns) {
-      titles.push_back(csv && !c.csv_title.empty() ? c.csv_title : c.title);
-    }
+    for (const TableColumn& c : table.columns) titles.push_back(c.title);
     return format_row(std::move(titles));
   }
 
@@ -191,15 +173,19 @@ struct TableRowFormat {
     std::string text;
     for (const std::vector<TableCell>& row : table.rows) {
       std::vector<std::string> cells;
-      for (const TableCell& cell : row) {
-        cells.push_back(csv ? csv_cell_text(cell) : cell_text(cell, verbose));
-      }
+      for (const TableCell& cell : row) cells.push_back(cell_text(cell, verbose));
       cells.resize(table.columns.size());
-      text += format_row(std::move(cells), table.key_columns);
+      text += format_row(std::move(cells));
     }
     return text;
   }
 };
+
+/// The value in a column of a row; unknown for a text, and beyond the end of the row.
+Estimate estimate_in(const std::vector<TableCell>& row, std::size_t column) {
+  const NumberCell* number = column < row.size() ? std::get_if<NumberCell>(&row[column]) : nullptr;
+  return number != nullptr ? number->value : Estimate{};
+}
 
 constexpr TableRowFormat kLatexRow{"", " & ", " \\\\", &latex_escaped};
 
@@ -231,6 +217,7 @@ std::string extract_common_unit(DataTable& table, std::size_t first, std::size_t
 std::string cell_text(const TableCell& cell, bool verbose) {
   const auto* number = std::get_if<NumberCell>(&cell);
   if (number == nullptr) return std::get<std::string>(cell);
+  if (number->text) return *number->text;
   const std::string sign{std::isfinite(number->value.value) ? number->sign : ""};
   if (number->in_parentheses)
     return "(" + sign + format_table_estimate(number->metric, number->value) + ")";
@@ -277,7 +264,13 @@ std::string latex_table(const DataTable& table, bool verbose) {
   DataTable plain = table;
   for (std::size_t i = 0; i < table.fixed_order.size(); ++i)
     plain.rows[i] = table.rows[table.fixed_order[i]];
-  for (std::vector<TableCell>& row : plain.rows) row.resize(table.columns.size());
+  for (std::vector<TableCell>& row : plain.rows) {
+    row.resize(table.columns.size());
+    for (TableCell& cell : row) {
+      if (const auto* number = std::get_if<NumberCell>(&cell); number && number->text)
+        cell = cell_text(cell, false);
+    }
+  }
   std::string alignments;
   for (const TableColumn& c : table.columns) alignments += c.align == Align::right ? 'r' : 'l';
   std::vector<std::string> groups;
@@ -307,9 +300,41 @@ std::string latex_table(const DataTable& table, bool verbose) {
       alignments, header, kLatexRow.format_body(plain, false));
 }
 
+std::string csv_number(double value) {
+  if (std::isnan(value)) return {};
+  return std::isinf(value) ? number_text(value) : fmt::format("{}", value);
+}
+
+DataTable with_plain_numbers(const DataTable& table) {
+  DataTable plain;
+  for (const TableColumn& c : table.columns)
+    plain.columns.push_back({c.csv_title.empty() ? c.title : c.csv_title});
+  for (const std::vector<TableCell>& row : table.rows) {
+    std::vector<TableCell>& cells = plain.rows.emplace_back();
+    for (const TableCell& cell : row) {
+      const auto* number = std::get_if<NumberCell>(&cell);
+      cells.push_back(number != nullptr ? csv_number(number->value.value) : cell);
+    }
+    cells.resize(table.columns.size());
+  }
+  for (std::size_t column = 0; column < table.columns.size(); ++column) {
+    const auto has_interval = [&](auto& row) { return estimate_in(row, column).has_interval(); };
+    if (std::ranges::none_of(table.rows, has_interval)) continue;
+    for (const char* end : {"_low", "_high"})
+      plain.columns.push_back({plain.columns[column].title + end});
+    for (std::size_t i = 0; i < table.rows.size(); ++i) {
+      const Estimate estimate = estimate_in(table.rows[i], column);
+      for (const double end : {estimate.lower_end(), estimate.upper_end()})
+        plain.rows[i].emplace_back(estimate.has_interval() ? csv_number(end) : "");
+    }
+  }
+  return plain;
+}
+
 std::string csv_table(const DataTable& table) {
-  constexpr TableRowFormat kSyntax{"", ",", "", &csv_escaped, true};
-  return kSyntax.format_header(table) + kSyntax.format_body(table, false);
+  constexpr TableRowFormat kSyntax{"", ",", "", &csv_escaped};
+  const DataTable plain = with_plain_numbers(table);
+  return kSyntax.format_header(plain) + kSyntax.format_body(plain, false);
 }
 
 nlohmann::ordered_json data_table_json(const DataTable& table) {

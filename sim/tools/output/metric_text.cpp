@@ -27,42 +27,7 @@ std::string insert_interval_half_width(const std::string& text, const Estimate& 
                      text.substr(digits));
 }
 
-/// If a number was shortened by a "k", "M", "G" or "T", as in "37.4k": what its last digit is
-/// worth, here 100. Otherwise 0.
-double last_digit_place_value(std::string_view text) {
-  const std::size_t digits = std::min(text.find_first_not_of("0123456789.-"), text.size());
-  const std::string_view unit = text.substr(digits);
-  double step = 1;
-  for (const std::string_view shorter : {"k", "M", "G", "T"}) {
-    step *= 1000;
-    if (unit != shorter && unit != std::string{shorter} + "/s") continue;
-    const std::size_t point = std::min(text.find('.'), digits);
-    for (std::size_t i = point; i + 1 < digits; ++i) step /= 10;
-    return step;
-  }
-  return 0;
-}
-
 }  // namespace
-
-std::string format_csv_estimate(const std::string& metric_pointer, const Estimate& estimate) {
-  std::string text = readable_metric(metric_pointer, estimate.value);
-  if (text == readable_us(HUGE_VAL)) text = "never";  // the released cell
-  if (std::isfinite(estimate.low) && std::isfinite(estimate.high)) {
-    return fmt::format("{} ({} to {})", text, readable_metric(metric_pointer, estimate.low),
-                       readable_metric(metric_pointer, estimate.high));
-  }
-  if (!std::isfinite(estimate.value) || std::isnan(estimate.within)) return text;
-  if (const double step = last_digit_place_value(text); step > 0) {
-    const std::string within =
-        estimate.within < step / 2
-            ? ""
-            : " ± " + format_with_thousands_separators(estimate.within, step);
-    return format_with_thousands_separators(estimate.value, step) + within +
-           (text.ends_with("/s") ? "/s" : "");
-  }
-  return insert_interval_half_width(text, estimate);
-}
 
 std::string readable_metric(const std::string& metric_pointer, double value) {
   const Dimension dimension = dimension_of_metric(metric_pointer);

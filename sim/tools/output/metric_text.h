@@ -24,8 +24,7 @@ std::string format_duration(double seconds);
 /// A count with its noun in singular or plural: "1 node", "3 nodes".
 std::string format_counted_noun(double count, std::string_view noun);
 
-// The formats of CSV cells, which are released: "37,400 ± 12,500/s", "9381s".
-std::string format_csv_estimate(const std::string& metric_pointer, const Estimate& estimate);
+/// A value in its shortest unit, as a config would state it: "37.4k/s", "9381s".
 std::string readable_metric(const std::string& metric_pointer, double value);
 /// A bound, without trailing zeros: "20ms".
 std::string readable_bound(const std::string& metric_pointer, double value);

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <string>
 
+#include "sim/metrics/limit_usage.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/time_scales.h"
 #include "sim/tools/ranking/harms.h"
@@ -81,6 +82,29 @@ Measurement measurement_of(const PointRuns& point, std::span<const Expectation> 
       seen.growing_backlog = m.heading;
   }
   return seen;
+}
+
+ChallengeOutcome outcome_of(const MetricValues& metrics, std::span<const Expectation> slo) {
+  if (metrics.challenge() != nullptr) return *metrics.challenge();
+  const RunRecord run{.status = RunStatus::ok, .metrics = metrics};
+  const Measurement seen = measurement_of({.values = {}, .runs = {&run}}, slo);
+  const Judgment verdict = judge(seen, goal_of(slo));
+  ChallengeOutcome outcome{
+      .verdict = {.reason = verdict.reason()},
+      .errors = seen.error_rate,
+      .peak_utilization = std::min(metrics.needs().highest_load().demand, 1.0),
+      .bounds = verdict.bounds,
+      .moves_too_much = verdict.failure_of(DesignCheck::data_moved) != nullptr};
+  for (const FailedCheck& failed : verdict.failed) outcome.verdict.failures.push_back(failed.check);
+  if (!verdict.holds()) {
+    outcome.verdict.failure = verdict.failed[0].check;
+    outcome.verdict.cell = verdict.failed[0].brief;
+  }
+  for (const LimitUse& use : seen.limits) {
+    if (!use.kind().space.empty())
+      outcome.space_utilization = std::max(outcome.space_utilization, use.usage());
+  }
+  return outcome;
 }
 
 }  // namespace shardsim

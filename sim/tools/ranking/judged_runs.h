@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/tools/stats/point_runs.h"
 #include "sim/tools/stats/slo.h"
@@ -15,5 +16,8 @@ Measurement measurement_of(const PointRuns& point, std::span<const Expectation> 
 inline Judgment judge_runs(const PointRuns& point, std::span<const Expectation> slo) {
   return judge(measurement_of(point, slo), goal_of(slo));
 }
+
+/// The verdict of one run. A cell has stored its own, and any other run is judged against `slo`.
+ChallengeOutcome outcome_of(const MetricValues& metrics, std::span<const Expectation> slo);
 
 }  // namespace shardsim

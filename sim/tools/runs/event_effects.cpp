@@ -117,16 +117,6 @@ struct TimelinePart {
   bool is_worse_than(const TimelinePart& quiet) const {
     return max_errors > 2 * quiet.max_errors || std::fmax(p99_us, stall_us) > 2 * quiet.p99_us;
   }
-
-  std::vector<TableCell> cells(const std::string& name, std::string from,
-                               std::string recovery) const {
-    return {name,
-            std::move(from),
-            readable_count(errors),
-            format_value(kP99, p99_us),
-            format_percent(cpu),
-            std::move(recovery)};
-  }
 };
 
 /// The steps of the request rate within the run. A longer schedule is a load curve, whose steps
@@ -278,28 +268,53 @@ class TimedEvents {
 
 }  // namespace
 
-DataTable event_effects_table(const Json& metrics, const Json& config) {
+EventEffects event_effects(const Json& metrics, const Json& config) {
   const TimedEvents events{metrics, config};
   if (events.all().empty()) return {};
   const auto timeline = intervals_by_request_start(metrics, metrics.at("timeline"), config,
                                                    events.all().front().first);
-  DataTable table{{{"event"}}};
-  for (const char* title : {"from", "errors", "worst p99", "max CPU"})
-    table.columns.push_back({title, Align::right});
-  table.columns.push_back({"back to normal"});
   const TimelinePart quiet = events.before_all(timeline);
-  const bool has_baseline = !std::isnan(quiet.p99_us);
-  if (has_baseline) table.rows.push_back(quiet.cells("before the events", "-", "-"));
+  EventEffects effects;
+  if (!std::isnan(quiet.p99_us))
+    effects.before = {.errors = quiet.errors, .worst_p99_us = quiet.p99_us, .max_cpu = quiet.cpu};
   for (const auto& [at_s, name, first, end] : events.all()) {
     std::size_t normal = end;
     while (normal > first && !TimelinePart{timeline, normal - 1, normal}.is_worse_than(quiet))
       --normal;
-    std::string recovery =
-        format_duration(static_cast<double>(normal) * events.interval_s() - at_s);
-    if (normal == first) recovery = has_baseline ? "-" : "no baseline";
-    if (normal == end) recovery = "not yet";
-    table.rows.push_back(TimelinePart{timeline, first, end}.cells(
-        name, at_s > 0 ? format_duration(at_s) : "0s", std::move(recovery)));
+    const double without_harm_s = effects.before ? 0 : NAN;
+    const TimelinePart during{timeline, first, end};
+    effects.events.push_back(
+        {.name = name,
+         .at_s = at_s,
+         .errors = during.errors,
+         .worst_p99_us = during.p99_us,
+         .max_cpu = during.cpu,
+         .recovery_s = normal == first ? without_harm_s
+                                       : static_cast<double>(normal) * events.interval_s() - at_s,
+         .has_recovered = normal < end});
+  }
+  return effects;
+}
+
+DataTable event_effects_table(const Json& metrics, const Json& config) {
+  const EventEffects effects = event_effects(metrics, config);
+  if (effects.events.empty()) return {};
+  DataTable table{{{"event"}}};
+  for (const char* title : {"from", "errors", "worst p99", "max CPU"})
+    table.columns.push_back({title, Align::right});
+  table.columns.push_back({"back to normal"});
+  const auto add_row = [&](const EventEffect& e, const std::string& name, const std::string& from,
+                           const std::string& recovery) {
+    table.rows.push_back({name, from, readable_count(e.errors), format_value(kP99, e.worst_p99_us),
+                          format_percent(e.max_cpu), recovery});
+  };
+  if (effects.before) add_row(*effects.before, "before the events", "-", "-");
+  for (const EventEffect& e : effects.events) {
+    add_row(e, e.name, e.at_s > 0 ? format_duration(e.at_s) : "0s",
+            !e.has_recovered           ? "not yet"
+            : std::isnan(e.recovery_s) ? "no baseline"
+            : e.recovery_s == 0        ? "-"
+                                       : format_duration(e.recovery_s));
   }
   return table;
 }

@@ -1,6 +1,9 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "sim/tools/output/data_table.h"
 
@@ -13,10 +16,29 @@ bool changes_during_run(const nlohmann::ordered_json& config);
 /// { "at_s": 5, "for_s": 2, "text": "crash node 3" }.
 nlohmann::ordered_json config_event_markers(const nlohmann::ordered_json& config);
 
-/// The errors that each event caused, and what the timeline shows from it to the next: the worst
-/// p99 and the max CPU of an interval, and the time until the last abnormal interval ends. An
-/// interval is abnormal if it has over twice the errors or the p99 of the worst one between the
-/// warm-up and the first event, which is the first row. No rows without events.
+/// The errors that an event caused, and the worst timeline intervals from it to the next event.
+struct EventEffect {
+  std::string name{};
+  double at_s{};
+  double errors{};
+  double worst_p99_us{};
+  double max_cpu{};
+  /// Until the last abnormal interval ends: 0 without one, or NaN if there is no baseline either.
+  /// An interval is abnormal if it has over twice the errors or the p99 of the baseline.
+  double recovery_s{};
+  bool has_recovered{};  ///< otherwise `recovery_s` ends with the next event or the run
+};
+
+struct EventEffects {
+  /// The baseline, between the warm-up and the first event; empty if no request ended there.
+  std::optional<EventEffect> before{};
+  std::vector<EventEffect> events{};
+};
+
+EventEffects event_effects(const nlohmann::ordered_json& metrics,
+                           const nlohmann::ordered_json& config);
+
+/// A row for the baseline and for each event. No rows without events.
 DataTable event_effects_table(const nlohmann::ordered_json& metrics,
                               const nlohmann::ordered_json& config);
 

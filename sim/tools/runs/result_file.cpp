@@ -16,6 +16,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/assessment/not_modeled.h"
+#include "sim/tools/runs/summarize_run.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
@@ -43,6 +44,8 @@ constexpr std::string_view kResultSchema =
 "properties": {
   "$schema": {"type": "string"},
   "format": {"type": "integer", "minimum": 2, "description": "The file format; 2 if absent."},
+  "summary": {},
+  "bounds": {},
   "shardsim": {"type": "string", "description": "The shardsim version that wrote the result."},
   "model": {"type": "integer", "minimum": 1,
     "description": "The model version. Results of the same config may differ between versions."},
@@ -124,6 +127,9 @@ constexpr std::string_view kResultSchema =
     "setup": {"type": "object", "description": "What was simulated and assumed, in words."},
     "host": {"type": "object"}}}}})";
 
+std::string summary_text(const ResultSummary& summary) { return json_text(summary.json(), 2); }
+std::string bounds_text(const ResultSummary& summary) { return json_text(summary.bounds_json()); }
+
 }  // namespace
 
 std::string resolved_config(Scenario& scenario) {
@@ -186,7 +192,26 @@ std::string host_machine_json() {
   return json_text(facts);
 }
 
+std::shared_ptr<const ResultSummary> summary_of(const Result& result) {
+  if (result.summary) return result.summary;
+  return summarize_run({.status = RunStatus::ok,
+                        .metrics = MetricValues{result.metrics},
+                        .max_throughputs = result.carried_per_s,
+                        .throughput = result.throughput},
+                       result.config, {});
+}
+
+std::string with_summary(std::string result, const ResultSummary& summary) {
+  for (const auto& [name, text] :
+       {std::pair{"summary", summary_text(summary)}, {"bounds", bounds_text(summary)}}) {
+    if (const std::optional<std::string_view> old = member_text(result, name))
+      result.replace(static_cast<std::size_t>(old->data() - result.data()), old->size(), text);
+  }
+  return result;
+}
+
 std::string result_text(const Result& r) {
+  const std::shared_ptr<const ResultSummary> summary = summary_of(r);
   Json verdicts = Json::array();
   for (const Verdict& v : r.expect) verdicts.push_back(verdict_json(v));
   Json max_throughputs = Json::array();
@@ -206,13 +231,17 @@ std::string result_text(const Result& r) {
   }
   for (const auto& [name, value] : r.measured) run["measured"][name] = json_of_number(value);
   return fmt::format(
-      "{{\n\"$schema\": \"result.schema.json\",\n\"format\": {},\n\"shardsim\": \"{}\",\n"
+      "{{\n\"$schema\": \"result.schema.json\",\n\"format\": {},\n{}\"shardsim\": \"{}\",\n"
       "\"model\": {},\n\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
       "{}{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}{}{}\"run\": {}\n}}\n",
-      kStoredFormat, kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)),
-      r.seed, r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
+      kStoredFormat,
+      summary ? fmt::format("\"summary\": {},\n\"bounds\": {},\n", summary_text(*summary),
+                            bounds_text(*summary))
+              : "",
+      kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
+      r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.demand.empty() ? "" : fmt::format("\"demand\": {},\n", r.demand),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
       max_throughputs.empty() ? ""
@@ -242,6 +271,8 @@ Comparison compare_metrics(std::string_view before, std::string_view after) {
 std::string result_schema(std::string_view metrics_schema) {
   Json schema = Json::parse(kResultSchema);
   Json& members = schema["properties"];
+  members["summary"] = summary_schema();
+  members["bounds"] = bounds_schema();
   members["metrics"] = Json::parse(metrics_schema);
   members["demand"] =
       Json::parse(shardsim::metrics_schema([](MetricSink& sink) { describe_demand({}, sink); }));

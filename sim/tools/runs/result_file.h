@@ -22,6 +22,7 @@
 namespace shardsim {
 
 struct MeasuredThroughput;
+class ResultSummary;
 
 /// The content of a result file. For a given config and seed, the file is bit-identical on every
 /// machine, except for its member `run`.
@@ -60,7 +61,12 @@ struct Result {
   std::string assessment{};                    ///< caveats_json() as text; empty for a sweep point
   std::shared_ptr<const std::string> given{};  ///< see Point::given
   std::string demand{};                        ///< see RunResult; `metrics` has it too
+  /// Null for a lab study, or if summary_of() is to derive it without an SLO.
+  std::shared_ptr<const ResultSummary> summary{};
 };
+
+/// The member `summary` of the result file; null for a lab study.
+std::shared_ptr<const ResultSummary> summary_of(const Result& result);
 
 /// The config of a scenario as JSON text, with a value for every setting.
 std::string resolved_config(Scenario& scenario);
@@ -85,6 +91,9 @@ std::optional<RunError> write_result(const Result& result, const std::filesystem
 
 /// The text of the result file: JSON, with a newline at the end.
 std::string result_text(const Result& result);
+
+/// The text of a result file with another summary. Any other text stays as it is.
+std::string with_summary(std::string result, const ResultSummary& summary);
 
 /// The JSON Schema of result files, as text. `metrics_schema` is the part for the metrics.
 std::string result_schema(std::string_view metrics_schema);

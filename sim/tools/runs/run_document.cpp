@@ -23,6 +23,7 @@
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/values/measured_throughput.h"
+#include "sim/tools/values/result_summary.h"
 
 namespace shardsim {
 
@@ -45,6 +46,7 @@ class RunFormatter {
       : result_(result),
         options_(options),
         m_(result.metrics),
+        summary_(*summary_of(result)),
         batches_(result.batches()),
         sampling_(result.sampling.empty() ? Json::object() : Json::parse(result.sampling)) {}
 
@@ -81,7 +83,7 @@ class RunFormatter {
 
  private:
   /// A latency with its interval: from the samples of a sampled run, and otherwise from batches.
-  TableCell latency_cell(const std::string& metric, bool csv) const {
+  TableCell latency_cell(const std::string& metric) const {
     const double value = m_[metric];
     const Json& error = sampling_.contains("error") ? sampling_["error"] : sampling_;
     const double simulated_share =
@@ -96,9 +98,8 @@ class RunFormatter {
                         .always_interval = false,
                         .few_samples = few_samples};
     }
-    if (error[metric].is_null() && std::isfinite(value)) {
-      return (csv ? readable_metric(metric, value) : format_value(metric, value)) + " ± ?";
-    }
+    if (error[metric].is_null() && std::isfinite(value))
+      return format_value(metric, value) + " ± ?";
     return NumberCell{.metric = metric,
                       .value = {value, number_of_json(error[metric]).value_or(NAN) * value},
                       .few_samples = few_samples};
@@ -129,31 +130,24 @@ class RunFormatter {
   }
 
   void write_operation_latency_table() {
-    const auto table_with = [](const char* first, std::initializer_list<const char*> numbers) {
-      DataTable table{{{first}}};
-      for (const char* title : numbers) table.columns.push_back({title, Align::right});
-      return table;
-    };
-    DataTable table = table_with("operation", {"ops/s", "p50", "p99", "p99.9", "errors"});
-    DataTable csv = table_with("latency", {"p50", "p99", "p99.9", "max", "completed", "failed"});
+    DataTable table{{{"operation"}}};
+    for (const char* title : {"ops/s", "p50", "p99", "p99.9", "errors"})
+      table.columns.push_back({title, Align::right});
+    table.columns.push_back({"busiest node's share", Align::right, "", true});
     for (const auto& [name, unused] : m_.json("/metrics/ops").items()) {
       const std::string op = "/metrics/ops/" + escape_pointer_segment(name);
       if (!(m_[op + "/offered"] > 0)) continue;
-      const auto cell = [&](const char* which, bool released) {
-        return latency_cell(op + "/latency_us/" + which, released);
+      const auto cell = [&](const char* which) {
+        return latency_cell(op + "/latency_us/" + which);
       };
       const double failed = m_[op + "/failed/total"] / m_[op + "/offered"];
-      table.rows.push_back(
-          {name, readable_count(m_[op + "/offered_per_s"]), cell("p50", false), cell("p99", false),
-           cell("p999", false),
-           format_percent(m_.value_or(op + "/latency_us/never_fraction", failed))});
-      csv.rows.push_back({name, cell("p50", true), cell("p99", true), cell("p999", true),
-                          cell("max", true), readable_count(m_[op + "/completed"]),
-                          failed > 0 ? readable_percent(failed) : "0"});
+      table.rows.push_back({name, readable_count(m_[op + "/offered_per_s"]), cell("p50"),
+                            cell("p99"), cell("p999"),
+                            format_percent(m_.value_or(op + "/latency_us/never_fraction", failed)),
+                            format_percent(m_[busiest_node_share_metric(name)])});
     }
     write_operation_rows(table);
-    doc_.note(table.rows.empty() ? "No request was measured." : few_samples_legend(table))
-        .table(csv, TableIn::csv);
+    doc_.note(table.rows.empty() ? "No request was measured." : few_samples_legend(table));
     if (sampling_.empty()) {
       doc_.note("1 seed; ± is a 95% confidence interval over this run's time", Verbosity::verbose);
       return;
@@ -194,7 +188,7 @@ class RunFormatter {
                                           options_.utf8 ? utilization_sparkline(m_) + " " : "",
                                           format_percent(m_[kMeanUtilization]), counted,
                                           format_percent(m_[kMaxUtilization]),
-                                          m_["/metrics/hotspot/node/hottest/0/id"]));
+                                          summary_[SummaryField::busiest_node]));
     if (const std::string peak = peak_cpu_text(result_, m_); !peak.empty()) {
       const double from_s = m_["/metrics/hotspot/peak/from_s"];
       doc_.value("Peak CPU", fmt::format("{} from {} (node {:.0f})", peak,
@@ -217,10 +211,11 @@ class RunFormatter {
     }
     // The baselines are computed for all nodes.
     std::vector<std::string> baselines;
-    for (const auto& [label, metric] : {std::pair{"random hash", "/metrics/hotspot/node/chance"},
-                                        std::pair{"lower bound", "/metrics/hotspot/node/best"}}) {
-      if (!all_serve || !std::isfinite(m_[metric])) continue;
-      baselines.push_back(fmt::format("{} {}", label, format_table_value(metric, m_[metric])));
+    for (const auto& [label, value] :
+         {std::pair{"random hash", m_["/metrics/hotspot/node/chance"]},
+          {"lower bound", summary_[SummaryField::load_imbalance_lower_bound]}}) {
+      if (!all_serve || !std::isfinite(value)) continue;
+      baselines.push_back(fmt::format("{} {}", label, format_table_value(kImbalance, value)));
     }
     doc_.value(
         "Imbalance",
@@ -291,19 +286,17 @@ class RunFormatter {
 
   void write_max_throughput_and_routers() {
     if (!std::isfinite(m_[kImbalance])) return;
-    const bool measured = !result_.carried_per_s.empty();
-    const double limit = measured ? result_.carried_per_s[0] : m_[kMaxThroughput];
+    const double limit = summary_[SummaryField::max_throughput];
     if (std::isfinite(limit)) {
       const BusiestPart bottleneck = throughput_bottleneck(m_);
       const bool is_estimate =
-          !measured ||
-          (result_.throughput && result_.throughput->basis == MeasuredThroughput::Basis::estimate);
+          summary_.at(SummaryField::max_throughput).bound == ValueBound::estimate;
       std::string cause = bottleneck.setting.empty() ? "" : bottleneck.phrase();
       if (result_.throughput && !result_.throughput->burst_of.empty())
         cause = "errors after " + rare_requests_phrase(result_.throughput->burst_of);
       doc_.value("Max throughput", format_rate(limit) + (is_estimate ? " (estimate)" : "") +
                                        (cause.empty() ? "" : ", limited by " + cause));
-    } else if (measured && result_.throughput) {
+    } else if (result_.throughput) {
       doc_.value("Max throughput", "none: requests fail at any rate");
     } else if (!options_.capacity.empty()) {
       doc_.value("Max throughput", "needs a search: " + options_.capacity);
@@ -464,6 +457,7 @@ class RunFormatter {
   const Result& result_;
   const RunDocumentOptions& options_;
   MetricValues m_;
+  ResultSummary summary_;
   Batches batches_;
   const Json sampling_;
   Document doc_;
@@ -475,10 +469,12 @@ std::string format_run_headline(const Result& result, const MetricValues& m) {
   const double error =
       number_of_json(sampling.value("error", Json::object()).value(kP99, Json{})).value_or(NAN);
   const std::string peak = peak_cpu_text(result, m);
+  const ResultSummary summary = *summary_of(result);
+  const double p99 = summary[SummaryField::p99];
   std::string text = fmt::format(
       "Summary: p99 {} at {}, errors {}, {}, imbalance {}",
-      format_estimate(kP99, {m[kP99], error * m[kP99]}), format_rate(m[kOfferedRate]),
-      format_percent(m[kErrorRate]),
+      format_estimate(kP99, {p99, error * p99}), format_rate(summary[SummaryField::offered]),
+      format_percent(summary[SummaryField::errors]),
       peak.empty() ? "max CPU " + format_percent(m[kMaxUtilization]) : "peak CPU " + peak,
       imbalance_text(m));
   const bool on_burst = m[kCapacityUtilization] > 1 && m["/metrics/capacity/throttled"] == 0;

@@ -14,6 +14,7 @@
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/runs/summarize_run.h"
 #include "sim/tools/runs/trials.h"
 
 namespace shardsim {
@@ -71,15 +72,15 @@ class StoredRuns {
     if (!stored_hash.empty() && store_.owner->reuse(file, stored_hash)) {
       record = load_cached_run(store_.folder / file, store_.keep);
       record.replaced = !record.cached;
-      // The summary needs the demand, which no migration can derive.
+      // The summary needs this part of the demand, which no migration can derive.
       if (!store_.read_only && record.metrics.json().contains("requests") &&
-          !record.metrics.json().contains("demand"))
+          !record.metrics.json("/metrics/demand").contains("busiest_node"))
         record = {};
     }
     record.point = config_.points[run].values;
     record.seed = config_.points[run].seed;
     record.file = file;
-    if (record.cached) return finalize_record_and_drop_unused_metrics(run, record);
+    if (record.cached) return finalize_cached_record(run, record);
     if (store_.read_only) throw RunError("there is no complete result of this point");
     // If the run fails, the result of an earlier version of the plug-in must not pass for its own.
     if (uses_plugin_in_run(run)) store_.owner->withdraw(file);
@@ -99,7 +100,8 @@ class StoredRuns {
     record.requests = static_cast<double>(result.requests);
     record.events = static_cast<double>(result.events);
     record.wall_s = result.wall_s;
-    finalize_record_and_drop_unused_metrics(run, record);
+    finalize_record_and_drop_unused_metrics(run, result.config, record);
+    result.summary = record.summary;
     result.carried_per_s = record.max_throughputs;
     result.throughput = record.throughput;
     result.given = config_.points[run].given;
@@ -113,15 +115,28 @@ class StoredRuns {
     return uses_any_plugin(config_.points[run].config, *config_.registries);
   }
 
-  void finalize_record_and_drop_unused_metrics(std::size_t run, RunRecord& record) const {
+  /// A stored run is reused under any SLO, so the verdict in its file may have to change.
+  void finalize_cached_record(std::size_t run, RunRecord& record) const {
+    const std::string stored = read_stored_json(store_.folder / record.file);
+    finalize_record_and_drop_unused_metrics(run, member_text(stored, "config").value_or("{}"),
+                                            record);
+    const auto holds = member_text(member_text(stored, "summary").value_or(""), "holds");
+    if (holds && record.summary && !store_.read_only &&
+        (holds == "1") != ((*record.summary)[SummaryField::holds] == 1))
+      store_.owner->write(record.file, with_summary(stored, *record.summary));
+  }
+
+  void finalize_record_and_drop_unused_metrics(std::size_t run, std::string_view config,
+                                               RunRecord& record) const {
     if (store_.complete) store_.complete(run, record);
     record.status = RunStatus::ok;
+    record.summary = summarize_run(record, config, store_.slo);
     if (run == 0) return;  // it supplies the suggestions for misspelled metrics
     std::vector<std::string> keep = store_.keep;
     // Most workloads use few of their system's operations.
     std::erase_if(keep, [&](const std::string& metric) {
-      return metric.starts_with("/metrics/ops/") && metric.ends_with("/never_fraction") &&
-             std::isnan(record.metrics[metric]);
+      return metric.contains("/ops/") && metric.ends_with("_fraction") &&
+             std::isnan(record.metrics.find(metric).value_or(NAN));
     });
     for (std::string& name : main_metrics(record.metrics.numbers())) {
       // main_metrics() lists an operation only if it had requests.

@@ -74,8 +74,9 @@ struct ResultStore {
   bool reuse_plugin_runs{};
   /// One per point, for the order of the runs and the progress; empty if unknown.
   std::vector<PointCost> point_costs{};
-  const KeptResults* kept{};  ///< the results to reuse; may be null
-  Trials* trials{};           ///< internal; may be null
+  const KeptResults* kept{};       ///< the results to reuse; may be null
+  Trials* trials{};                ///< internal; may be null
+  std::vector<Expectation> slo{};  ///< for the verdict in each run's summary
 };
 
 /// The indices into `runs` in the order in which they start: the most expensive first, so that the

@@ -5,12 +5,10 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
-#include "sim/metrics/limit_usage.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/output/demand_text.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/judged_runs.h"
-#include "sim/tools/values/run_record.h"
 
 namespace shardsim {
 
@@ -22,34 +20,10 @@ bool states_allowed_errors(std::span<const MeasuredBound> slo) {
   });
 }
 
-/// The verdict of a run of a stated length, in the form in which a cell stores its own.
-ChallengeOutcome judged_outcome_of(const MetricValues& metrics, std::span<const Expectation> slo) {
-  const RunRecord run{.status = RunStatus::ok, .metrics = metrics};
-  const Measurement seen = measurement_of({.values = {}, .runs = {&run}}, slo);
-  const Judgment verdict = judge(seen, goal_of(slo));
-  ChallengeOutcome outcome{
-      .verdict = {.reason = verdict.reason()},
-      .errors = seen.error_rate,
-      .peak_utilization = std::min(metrics.needs().highest_load().demand, 1.0),
-      .bounds = verdict.bounds,
-      .moves_too_much = verdict.failure_of(DesignCheck::data_moved) != nullptr};
-  for (const FailedCheck& failed : verdict.failed) outcome.verdict.failures.push_back(failed.check);
-  if (!verdict.holds()) {
-    outcome.verdict.failure = verdict.failed[0].check;
-    outcome.verdict.cell = verdict.failed[0].brief;
-  }
-  for (const LimitUse& use : seen.limits) {
-    if (!use.kind().space.empty())
-      outcome.space_utilization = std::max(outcome.space_utilization, use.usage());
-  }
-  return outcome;
-}
-
 }  // namespace
 
 LoadOutcome outcome_of_run(MetricValues run, double value, std::span<const Expectation> slo) {
-  const ChallengeOutcome cell =
-      run.challenge() != nullptr ? *run.challenge() : judged_outcome_of(run, slo);
+  const ChallengeOutcome cell = outcome_of(run, slo);
   LoadOutcome trial{.load = value,
                     .failure = cell.verdict.reason,
                     .failed_checks = cell.verdict.failures,

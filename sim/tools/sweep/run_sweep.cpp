@@ -24,6 +24,7 @@
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
+#include "sim/tools/sweep/sweep_tables.h"
 
 namespace shardsim {
 
@@ -74,7 +75,10 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .first_run = options.first_run,
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs,
           .point_costs = options.point_costs,
-          .kept = &owner.stored()};
+          .kept = &owner.stored(),
+          .slo = config.objective.empty()
+                     ? std::vector<Expectation>{}
+                     : read_objective(config.objective, config.file, *config.registries)};
 }
 
 /// Executes the runs of a part, by default all. The progress
@@ -121,8 +125,7 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
   }
   try {
     const RankedSweep ranked{config, sweep, options.warnings};
-    folder.finish(index_csv(config, sweep, assessed_csv_metrics(ranked)), per_design_csv(ranked),
-                  summary_json(ranked));
+    folder.finish(index_csv(ranked), points_csv(ranked), summary_json(ranked));
   } catch (const RunError& e) {
     sweep.error = e.what();
   }

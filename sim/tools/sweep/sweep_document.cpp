@@ -28,30 +28,15 @@
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/sweep/advisor_hooks.h"
+#include "sim/tools/sweep/design_summaries.h"
 #include "sim/tools/sweep/scorecard_conclusion.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_files.h"
+#include "sim/tools/values/result_summary.h"
 
 namespace shardsim {
 
 namespace {
-
-std::vector<std::string> backward_compatible_csv_metrics(const RankedSweep& ranked) {
-  const ConfigFile& config = ranked.config;
-  if (!config.show.empty() || !config.expected_metrics.empty()) {
-    return shown_metrics(config, ranked.sweep.runs);
-  }
-  std::vector<std::string> metrics = compared_metrics({}, ranked.sweep.runs, SIZE_MAX);
-  const std::vector<std::string> answered = config.answer.metrics();
-  const std::string first = answered.empty() ? kP99 : answered.front();
-  const auto has_it = [&](const PointRuns& p) { return !p.series(first).values.empty(); };
-  if (!std::ranges::contains(metrics, first) &&
-      std::ranges::any_of(ranked.ranking.points, has_it)) {
-    metrics.insert(metrics.begin(), first);
-  }
-  for (const std::string& metric : ranked.featured_metrics()) append_unique(metrics, metric);
-  return metrics;
-}
 
 /// A table, and a note on those of its first `important` columns that the terminal has no room for.
 Document table_with_dropped_columns(const DataTable& table, std::size_t important,
@@ -88,7 +73,35 @@ std::string legend_of_visible_marks(const std::vector<DataTable>& tables, const 
   return {};
 }
 
-/// The tables of designs and queries in each format.
+/// The share of each operation that its busiest node gets. The imbalance mixes the operations, so
+/// this is shown if there are several, and a node gets twice its even share of one.
+Document busiest_nodes_document(const RankedSweep& ranked, Verbosity level) {
+  const Ranking& ranking = ranked.ranking;
+  std::vector<std::string> metrics;
+  std::vector<std::string> names;
+  bool is_skewed = false;
+  for (const std::string& operation : operations_by_frequency(ranking)) {
+    names.push_back(unescape_pointer_segment(operation_of_metric(operation)));
+    metrics.push_back(busiest_node_share_metric(names.back()));
+    is_skewed = is_skewed || std::ranges::any_of(ranking.points, [&](const PointRuns& point) {
+                  const ResultSummary* summary = point.runs[0]->summary.get();
+                  return summary != nullptr &&
+                         point.mean(metrics.back()) * (*summary)[SummaryField::nodes] >= 2;
+                });
+  }
+  if (metrics.size() < 2 || (!is_skewed && level != Verbosity::verbose)) return {};
+  const DesignNames design_names{ranking};
+  DataTable table{.columns = {{"busiest node's share"}}, .all_rows_in = "points.csv"};
+  for (const std::string& name : names) table.columns.push_back({name, Align::right, "", true});
+  for (const std::size_t design : designs_in_display_order(ranking)) {
+    std::vector<TableCell>& row = table.rows.emplace_back(1, design_names.name(design));
+    for (const std::string& metric : metrics)
+      row.emplace_back(format_percent(ranking.points[design].mean(metric)));
+  }
+  return Document{}.blank_line().table(std::move(table), TableIn::terminal);
+}
+
+/// The tables of designs and queries.
 Document designs_document(const RankedSweep& ranked, const Decision& decision, Verbosity level) {
   const std::vector<std::string> show =
       ranked.config.show.empty() ? ranked.featured_metrics() : ranked.config.show;
@@ -104,8 +117,7 @@ Document designs_document(const RankedSweep& ranked, const Decision& decision, V
   doc.chart([tables = std::vector{decision.designs, decision.queries}, level](const Terminal& t) {
     return legend_of_visible_marks(tables, t, level);
   });
-  return doc.table(sweep_points_table(ranked, backward_compatible_csv_metrics(ranked), true),
-                   TableIn::csv);
+  return doc.append(busiest_nodes_document(ranked, level));
 }
 
 /// Says so if the designs are ranked by an unconfirmed max throughput.
@@ -259,38 +271,31 @@ bool has_only_passed_built_in_expectations(const RankedSweep& ranked) {
 
 }  // namespace
 
-DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
-                             bool csv) {
+DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics) {
   const ConfigFile& config = ranked.config;
   std::vector<Selection> points;
   for (const Point& point : config.points) points.push_back(point.values);
-  std::vector<std::string> settings = distinguishing_settings(points);
-  const std::size_t keys = settings.size();
-  for (const std::string& setting : config.swept_settings()) {
-    if (csv) append_unique(settings, setting);
-  }
-  DataTable table{.all_rows_in = "points.csv", .key_columns = std::max<std::size_t>(keys, 1)};
+  const std::vector<std::string> settings = distinguishing_settings(points);
+  DataTable table{.all_rows_in = "points.csv",
+                  .key_columns = std::max<std::size_t>(settings.size(), 1)};
   table.rows.resize(ranked.ranking.points.size());
   const std::vector<std::string> setting_headings = setting_titles(settings);
-  const auto add_setting_column = [&](std::size_t s) {
+  for (std::size_t s = 0; s < settings.size(); ++s) {
     table.columns.push_back({setting_headings[s]});
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
       const std::optional<JsonValue> given =
           setting_value(ranked.sweep_point_of_design(i), settings[s]);
-      const std::string json = given ? compact_json_text(*given) : "";
-      const std::string value = csv ? value_text(json) : setting_value_label(settings[s], json);
+      const std::string value =
+          setting_value_label(settings[s], given ? compact_json_text(*given) : "");
       table.rows[i].emplace_back(value.empty() ? "-" : value);
     }
-  };
-  for (std::size_t s = 0; s < keys; ++s) add_setting_column(s);
+  }
   const std::vector<std::string> headings = column_headings(metrics, config.replications);
-  const std::vector<std::string> titles = column_titles(metrics, config.replications);
   for (std::size_t m = 0; m < metrics.size(); ++m) {
-    table.columns.push_back({headings[m], Align::right, titles[m]});
+    table.columns.push_back({headings[m], Align::right});
     std::vector<TableCell> cells = metric_column_cells(ranked.ranking, metrics[m]);
     for (std::size_t i = 0; i < cells.size(); ++i) table.rows[i].push_back(std::move(cells[i]));
   }
-  for (std::size_t s = keys; s < settings.size(); ++s) add_setting_column(s);
   return table;
 }
 
@@ -353,6 +358,17 @@ std::vector<std::string> RankedSweep::featured_metrics() const {
     return std::ranges::all_of(ranking.points,
                                [&](const PointRuns& p) { return std::isnan(p.mean(metric)); });
   });
+  return all;
+}
+
+std::vector<std::string> RankedSweep::csv_metrics() const {
+  std::vector<std::string> all = config.show;
+  if (!config.rank_by.empty()) append_unique(all, config.rank_by);
+  if (config.first->study() == nullptr || !config.show.empty()) return all;
+  // A study has no summary.
+  for (const auto& more : {shown_metrics(config, sweep.runs), featured_metrics()}) {
+    for (const std::string& metric : more) append_unique(all, metric);
+  }
   return all;
 }
 
@@ -423,6 +439,8 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
   };
   Document doc =
       scenario_setup_summary(ranked.config, runs.front().metrics, {}, ranked.deciding_run());
+  doc.table(design_summaries_table(ranked.config, runs, ranked.ranking, ranked.csv_metrics()),
+            TableIn::csv);
   // Exported tables are the same at any level but verbose.
   Decision shown = ranked.decision(std::max(level, Verbosity::normal));
   const bool has_challenges = !ranked.ranking.scorecards.empty();

@@ -26,6 +26,8 @@ struct RankedSweep : Assessment {
   std::vector<std::string> metrics() const;
   /// Those of featured_metrics_of() that some point has.
   std::vector<std::string> featured_metrics() const;
+  /// The metrics that follow the summary in CSV: those that the config shows or ranks by.
+  std::vector<std::string> csv_metrics() const;
   /// The config's own answer if it applies, and otherwise the summary.
   std::string answer() const;
   /// What the terminal shows at this level.
@@ -52,17 +54,7 @@ std::vector<std::string> decision_metrics(const ConfigFile& config);
 Document sweep_document(const RankedSweep& ranked, const Document& files,
                         const std::string& capacity, Verbosity level = Verbosity::normal);
 
-/// The released form, whose warnings replace those of `ranked`.
-inline Document sweep_document(RankedSweep ranked, const std::vector<ConfigWarning>& warnings,
-                               const Document& files, const std::string& capacity,
-                               Verbosity level = Verbosity::normal) {
-  ranked.warnings = warnings;
-  return sweep_document(ranked, files, capacity, level);
-}
-
-/// The distinguishing settings, then `metrics`, with the rows in the order of the points. CSV ends
-/// with the settings that the points' names stand for.
-DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
-                             bool csv);
+/// The distinguishing settings, then `metrics`, with the rows in the order of the points.
+DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics);
 
 }  // namespace shardsim

@@ -10,8 +10,7 @@
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 
-// The three files that summarize a sweep, whose keys and columns are released, and reruns from
-// them.
+// A sweep's summary.json, and reruns from it.
 
 namespace shardsim {
 
@@ -31,27 +30,10 @@ std::vector<std::string> shown_metrics(const ConfigFile& config, std::span<const
 nlohmann::ordered_json compared_json(std::span<const RunRecord> runs,
                                      const std::vector<std::string>& metrics, double alpha);
 
-/// `summary.json`: the config, from which the sweep can run again, each run with its main metrics,
-/// the comparison, the ranking, the verdicts, the warnings and the answer.
+/// `summary.json`: the summary of each design, the config from which the sweep can run again, each
+/// run with its main metrics, the comparison, the ranking, the verdicts, the warnings and the
+/// answer.
 std::string summary_json(const RankedSweep& ranked);
-/// The released form, whose warnings replace those of `ranked`.
-std::string summary_json(RankedSweep ranked, const std::vector<ConfigWarning>& warnings);
-
-/// `index.csv`: a row per run with its swept values and main metrics. With replications, each shown
-/// metric also has its point's `mean` and the half-width of the confidence interval (`within`).
-/// Settings are in seconds, bytes, 1/s and bit/s; metrics are in the unit that ends their name.
-/// Those of `further_metrics` that have no column yet come last.
-std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
-                      const std::vector<std::string>& further_metrics = {});
-
-/// The metrics that a verdict or a table of this sweep may cite, in an order that no verdict
-/// changes.
-std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked);
-
-/// `points.csv`: a row per design with its swept values, its rank and flag, and the `mean` and the
-/// interval bounds `low` and `high` of each metric, and then its outcome. Units are as in
-/// `index.csv`.
-std::string per_design_csv(const RankedSweep& ranked);
 
 /// The config of a finished sweep, from the folder with its results.
 ConfigFile load_config_of_stored_sweep(const std::string& folder, ConfigOverrides overrides,

@@ -150,8 +150,9 @@ MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::strin
 }
 
 void MetricValues::read_challenge(const nlohmann::ordered_json& metrics) {
-  if (std::optional<Measurement> seen = window_measurement_of(metrics))
-    window_ = std::make_shared<const Measurement>(std::move(*seen));
+  // A copy has no spare capacity, and a sweep keeps one of each run.
+  if (const std::optional<Measurement> seen = window_measurement_of(metrics))
+    window_ = std::make_shared<const Measurement>(*seen);
   std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics);
   if (!outcome) return;
   if (!metrics.contains("demand")) {

@@ -13,6 +13,7 @@
 namespace shardsim {
 
 struct MeasuredThroughput;
+class ResultSummary;
 
 enum class RunStatus : std::uint8_t {
   not_run,
@@ -57,6 +58,8 @@ struct RunRecord {
   std::shared_ptr<const MeasuredThroughput> throughput{};
   bool is_at_limit{};  ///< it stands for the limit that a search has found, or for none
   bool is_screened{};  ///< a short run stands for the cell; see make_short_run()
+  /// That of its result file; null for a lab study and for the runs of a search.
+  std::shared_ptr<const ResultSummary> summary{};
 
   bool has_metrics() const { return status == RunStatus::ok || status == RunStatus::not_saved; }
   bool measured_no_request() const { return metrics.find(kOfferedRequests) == 0.0; }

@@ -62,7 +62,8 @@ Json critical_path_json(const TracedRequest& request) {
 /// A table of the slowest requests of these sweep points. Latency components that are always 0 have
 /// no column.
 DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
-  DataTable table{{{"slowest"}, {"at", Align::right}, {"latency", Align::right, "took"}}};
+  DataTable table{
+      {{"slowest"}, {"at", Align::right, "at_s"}, {"latency", Align::right, "latency_us"}}};
   std::vector<Duration LatencyParts::*> parts;
   for (const auto& column : kLatencyColumns) {
     const auto has_part = [&](const PointDiagnosis& p) {
@@ -70,16 +71,18 @@ DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
                                  [&](auto& r) { return r.parts.*column.second > Duration{0}; });
     };
     if (std::ranges::none_of(points, has_part)) continue;
-    table.columns.push_back({column.first, Align::right});
+    table.columns.push_back({column.first, Align::right, fmt::format("{}_us", column.first)});
     parts.push_back(column.second);
   }
   if (points.size() > 1) table.columns.push_back({"point"});
-  const auto cell = [](Duration d) { return NumberCell{kP99, {.value = seconds(d) * 1e6}}; };
+  const auto cell = [](Duration d) { return NumberCell{kP99, {.value = microseconds(d)}}; };
   for (const PointDiagnosis& p : points) {
     for (const EndedRequest& r : p.requests.slowest_requests()) {
       std::vector<TableCell> row{
           fmt::format("{} {}", p.operations[r.request.operation.index()].name, r.key),
-          fmt::format("{:.3f}s", request_start_s(r)), cell(r.latency())};
+          NumberCell{.value = {request_start_s(r)},
+                     .text = fmt::format("{:.3f}s", request_start_s(r))},
+          cell(r.latency())};
       for (const auto part : parts) {
         row.push_back(r.parts.*part > Duration{0} ? TableCell{cell(r.parts.*part)} : "0");
       }

@@ -19,11 +19,10 @@ using Counts = std::map<std::string, std::size_t>;
 /// The lines that ask, by file.
 const Counts kExceptions{
     // A challenge states its window and may extend it; any other run keeps its length. The two
-    // store
-    // their measurements in different groups of metrics.
+    // store their measurements in different groups of metrics.
     {"sim/scenario/run.cpp", 2},
     {"sim/scenario/window_rare_requests.cpp", 1},
-    {"sim/tools/search/load_outcome.cpp", 1},
+    {"sim/tools/ranking/judged_runs.cpp", 1},
     // These build the configs of a search's trials, and choose the cluster size that it tries
     // first.
     {"sim/tools/capacity/design_capacity.cpp", 2},
@@ -57,7 +56,7 @@ const Counts kExceptions{
     {"sim/tools/summary/ranking_summary.cpp", 2},
     {"sim/tools/sweep/run_sweep.cpp", 2},
     {"sim/tools/sweep/sweep_document.cpp", 4},
-    {"sim/tools/sweep/sweep_files.cpp", 3},
+    {"sim/tools/sweep/sweep_files.cpp", 1},
     {"sim/tools/why/why.cpp", 2},
 };
 

@@ -51,7 +51,7 @@ struct StoredSweep {
   bool has_runs() const { return !result.runs.empty(); }
 
   std::string screen() const {
-    return screen_of(sweep_document(RankedSweep{config, result}, {}, {}, ""));
+    return screen_of(sweep_document(RankedSweep{config, result}, {}, ""));
   }
 
   ConfigFile config;

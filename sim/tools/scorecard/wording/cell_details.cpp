@@ -87,7 +87,7 @@ class CellComparison {
     add_if_above(kChallengeErrorsBefore, 0);
     add_if_above(kRateLimitedShare, 0);
     if (is_above(kRateLimitedShare, 0)) append_unique(metrics, kOtherErrorShare);
-    add_if_above(kMeanCpuDemand, 0);
+    add_if_above(kServingCpuDemand, 0);
     add_if_above(kHottestKeyShare, kHotKeyShare);
     for (const char* metric : {kMaxStoredBytes, kAddedPerDay, kHistoryDays})
       add_if_above(metric, 0);
@@ -107,8 +107,8 @@ class CellComparison {
     const std::vector<std::string> operations = operations_by_frequency(r_);
     if (operations.size() * cells_.size() > kMaxRows) return work_in_brief(operations);
     TextGrid grid{{{"per request", Ink::dim}}};
-    for (const char* heading :
-         {"partitions touched", "replica reads", "replica writes", "CPU time", "p99", "errors"})
+    for (const char* heading : {"partitions touched", "replica reads", "replica writes", "CPU time",
+                                "p99", "errors", "busiest node"})
       grid[0].push_back({heading, Ink::bold});
     for (const std::string& operation : operations) {
       const std::string work = demand_path_of(operation_of_metric(operation));
@@ -121,7 +121,8 @@ class CellComparison {
               value_text_of(work + "/replica_reads", runs),
               work_text_of(work, "/replica_writes", runs), work_text_of(work, "/cpu_us", runs),
               value_text_of(operation + "/latency_us/p99", runs),
-              value_text_of(operation + "/latency_us/never_fraction", runs)})
+              value_text_of(operation + "/latency_us/never_fraction", runs),
+              value_text_of(busiest_node_share_metric(name_of(operation)), runs)})
           grid.back().push_back({std::move(text)});
       }
     }

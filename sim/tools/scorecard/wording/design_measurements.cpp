@@ -24,11 +24,8 @@ auto first_run_of(const PointRuns& point) {
 }
 
 void add_demand_to_measurement(ScorecardMeasurement& measurement, const std::string& metric,
-                               const ScorecardCell& cell, const PointRuns& point) {
-  const double imbalance = point.mean(kDemandImbalance);
-  const double mean =
-      cell.is_overloaded() ? cell.needs.demand[ResourceKind::cpu] / imbalance : measurement.value;
-  measurement.demand = metric == kImbalance ? imbalance : mean;
+                               const PointRuns& point) {
+  measurement.demand = point.mean(metric == kImbalance ? kDemandImbalance : kServingCpuDemand);
   measurement.text = (is_imbalance_capped(point.runs[0]->metrics) ? ">" : "") +
                      format_table_value(metric, measurement.demand);
 }
@@ -47,7 +44,7 @@ ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard
     if (metric == kFullestNodeBytes)
       highest.text = readable_size(value, ranking.criteria.notes.size_units);
     if (metric == kImbalance || metric == kMeanUtilization)
-      add_demand_to_measurement(highest, metric, design.cells[c], point);
+      add_demand_to_measurement(highest, metric, point);
     for (const TimedMove& move : kTimedMoves) {
       if (metric != move.time) continue;
       highest.text = move_time_text(move, point);

@@ -2,10 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <cmath>
 #include <functional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "sim/metrics/challenge_metrics.h"
@@ -48,26 +46,6 @@ class ScorecardTables {
     });
   }
 
-  void add_csv_rows(DataTable& table, const std::vector<std::string>& metrics) const {
-    for (std::size_t d = 0; d < card_.designs.size(); ++d) {
-      for (std::size_t c = 0; c < card_.challenges.size(); ++c) {
-        const ScorecardCell& cell = card_.designs[d].cells[c];
-        const auto number = [&](double value) {
-          return cell.run == nullptr || std::isnan(value) ? "" : fmt::format("{}", value);
-        };
-        table.rows.push_back({text_.name(d), card_.challenges[c],
-                              std::string{cell_state_name(cell.state)}, number(cell.utilization),
-                              cell.resource, number(cell.errors), number(cell.errors_before),
-                              text_.cell_reason(cell), outcome(d), text_.title()});
-        for (const std::string& metric : metrics)
-          table.rows.back().emplace_back(number(mean(cell, metric)));
-        table.rows.back().emplace_back(cell.strength.text);
-        table.rows.back().emplace_back(cell.is_screened ? "true" : "false");
-        table.rows.back().emplace_back(number(cell.demand()));
-      }
-    }
-  }
-
  private:
   double mean(const ScorecardCell& cell, const std::string& metric) const {
     return cell.point ? r_.points[*cell.point].mean(metric) : kUnknown;
@@ -104,18 +82,7 @@ class ScorecardTables {
 
 Document scorecard_tables(const Ranking& ranking, Verbosity level,
                           const std::vector<std::string>& featured) {
-  std::vector<std::string> metrics = ranking.criteria.shown;
-  if (!ranking.criteria.rank_by.empty()) append_unique(metrics, ranking.metric);
-  DataTable csv{.key_columns = 2};
-  for (const char* title : {"design", "challenge", "state", "utilization", "resource", "errors",
-                            "errors_before", "reason", "overall", "conditions"})
-    csv.columns.push_back({title});
-  for (const std::string& metric : metrics) csv.columns.push_back({dotted_name(metric)});
-  csv.columns.push_back({"strength"});
-  csv.columns.push_back({"screened"});
-  csv.columns.push_back({"demand"});
-
-  std::vector<std::string> further = metrics;
+  std::vector<std::string> further = ranking.criteria.shown;
   if (level == Verbosity::verbose) {
     for (const char* metric : {kP99, kChallengeErrorsBefore}) append_unique(further, metric);
   }
@@ -125,11 +92,10 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
   for (const Scorecard& card : ranking.scorecards) {
     const ScorecardTables tables{ranking, card};
     doc.table(tables.outcomes(), TableIn::markup);
-    tables.add_csv_rows(csv, metrics);
     for (const std::string& metric : further)
       details.table(tables.values_of(metric), TableIn::markup);
   }
-  return doc.append(details).table(std::move(csv), TableIn::csv);
+  return doc.append(details);
 }
 
 }  // namespace shardsim

@@ -10,7 +10,7 @@ namespace shardsim {
 
 /// The scorecards of a ranking in each format, without their verdicts. The terminal gets
 /// scorecard_screen(). In Markdown and LaTeX, a table has a row per challenge and a column per
-/// design, and each metric of `show` gets one too. CSV has one table, with a row per cell.
+/// design, and each metric of `show` gets one too.
 Document scorecard_tables(const Ranking& ranking, Verbosity level,
                           const std::vector<std::string>& featured = {});
 

@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+"""Goal: a result's `summary` has the right values, also in an overload, and a ranking claims only what it measured.
+
+Method: compare with arithmetic on a cluster whose requests have constant costs. All runs use seed 1, so nothing fails
+by chance; the tolerances are at least four standard errors of the counted requests.
+"""
+import csv
+import io
+import json
+
+from commands import TINY, CommandTest, main
+
+PLAIN = {name: TINY[name] for name in ("system", "cluster", "store", "workload")} | {"warmup": "1s", "duration": "11s"}
+# The hottest key gets 40% of the requests, and its node a sixth of the rest: 50% in all, or 3 times the mean.
+HOT = {"workload.keys": {"count": 20000, "distribution": {"measured": {"hottest": [{"share": 0.4}], "exponent": 0}}}}
+REQUEST_S = 0.00103  # the get, and the default 20 us to coordinate it and 10 us to read a KiB
+JOIN = {"events": [{"at": "2s", "add_nodes": 2}], "data_size": "8GB", "throttle": "1MB/s"}
+
+
+class SummaryTest(CommandTest):
+    def stored(self, *options, **settings):
+        return json.loads(self.say("run", PLAIN, "--json", "--out=r", *options, **settings))
+
+    def rows(self, command, *options, **settings):
+        text = self.say(command, PLAIN, "--format=csv", *options, **settings)
+        return list(csv.DictReader(io.StringIO(text)))
+
+
+class Values(SummaryTest):
+    def test_healthy_run(self):
+        result = self.stored()
+        summary = result["summary"]
+        self.assertEqual([name for name in result if name not in ("$schema", "format")][0], "summary")
+        self.assertEqual(len(summary), 26)
+        self.assertEqual([summary[name] for name in ("holds", "error_fraction", "nodes", "move_bytes", "recovery_s")],
+                         [1, 0, 6, 0, None])
+        self.assert_within(summary["offered_per_s"], 600, 0.06)
+        self.assert_within(summary["mean_cpu_demand_fraction"], summary["offered_per_s"] * REQUEST_S / 6, 0.001)
+        self.assertAlmostEqual(summary["headroom_fraction"], 1 - summary["demand_fraction"])
+        self.assertEqual(result["bounds"], {})
+
+    def test_overload_changes_neither_imbalance_nor_its_lower_bound_nor_the_busiest_node(self):
+        light, heavy = (self.stored(rate=rate, **HOT) for rate in (1000, 6000))
+        for summary in (light["summary"], heavy["summary"]):
+            self.assert_within(summary["load_imbalance"], 3, 0.05)
+            self.assert_within(summary["load_imbalance_lower_bound"], 0.4 * 6, 0.01)
+        self.assertEqual(heavy["summary"]["busiest_node"], light["summary"]["busiest_node"])
+        self.assert_within(heavy["summary"]["demand_fraction"], 3000 * REQUEST_S, 0.05)
+        # The queue of that node outlasts the timeout, so only the other half of the requests succeed.
+        self.assert_within(heavy["summary"]["completed_per_s"], 3000, 0.05)
+        self.assertEqual([heavy["summary"]["holds"], heavy["summary"]["p99_us"], heavy["bounds"]["p99_us"]],
+                         [0, None, "unbounded"])
+
+    def test_unfinished_join_counts_whole(self):
+        result = self.stored(**JOIN)
+        summary = result["summary"]
+        self.assert_within(summary["move_fraction"], 2 / 8, 0.05)
+        self.assert_within(summary["move_ideal_fraction"], 2 / 8, 0.05)
+        self.assert_within(summary["move_bytes"], 2e9, 0.05)
+        self.assert_within(summary["move_time_s"], 2e9 / 6 / 1e6, 0.1)  # six senders
+        self.assertEqual(result["bounds"]["move_time_s"], "estimate")
+
+    def test_recovery_lasts_as_long_as_the_outage(self):
+        brief = self.stored(events=[{"at": "3s", "crash": [0], "for": "3s"}], clients={"timeout": "50ms", "retries": 0})
+        self.assertAlmostEqual(brief["summary"]["recovery_s"], 3, delta=1)  # the timeline's interval
+        self.assertNotIn("recovery_s", brief["bounds"])
+        lasting = self.stored(events=[{"at": "3s", "crash": [0]}], clients={"timeout": "50ms", "retries": 0})
+        self.assertEqual([lasting["summary"]["recovery_s"], lasting["bounds"]["recovery_s"]], [8, "at_least"])
+
+    def test_missed_slo_fails_everywhere_in_the_file(self):
+        result = self.stored(slo=["p99 < 0.5ms"])
+        self.assertEqual([result["summary"]["holds"], result["assessment"]["designs"][0]["holds"]], [0, False])
+
+    def test_reused_runs_get_the_verdict_of_a_new_slo(self):
+        for bound, holds in (("1s", 1), ("0.5ms", 0)):
+            sweep = self.stored("--over=strategy=jump,ring", "--seeds=1", "--rank-by=p99", slo=[f"p99 < {bound}"])
+            runs = [json.loads((self.folder / "r" / point["file"]).read_text()) for point in sweep["points"]]
+            self.assertEqual([row["holds"] for row in sweep["summary"] + [run["summary"] for run in runs]], [holds] * 4)
+
+
+class Operations(SummaryTest):
+    def test_busiest_node_of_each_operation(self):
+        hot_puts = {"extra": [{"operation": "put", "share": 0.5, "keys": 1}]}
+        config = TINY | {"challenges": {"hot": {"workload": hot_puts}}}
+        for replicas in (1, 3):
+            ops = self.result(config, "plain", "hot", replicas=replicas, consistency="ONE",
+                              **{"challenge.window": "10s"})["demand"]["ops"]
+            self.assert_within(ops["put"]["busiest_node_fraction"], 1 / replicas, 0.01)
+            self.assert_within(ops["get"]["busiest_node_fraction"], 1 / 6, 0.15)
+
+    def test_overload_does_not_lower_the_share(self):
+        result = self.stored(rate=6000, **HOT)
+        self.assert_within(result["demand"]["ops"]["get"]["busiest_node_fraction"], 0.5, 0.05)
+        self.assertEqual(result["demand"]["ops"]["get"]["busiest_node"], result["summary"]["busiest_node"])
+
+
+class Ranks(SummaryTest):
+    def ranks(self, seeds):
+        # p50 is one service time and two network hops, so 5% more service time raises it by under 5%.
+        rows = self.rows("run", "--over=service=1ms,1.05ms,3ms", "--rank-by=p50", "--out=r", f"--seeds={seeds}",
+                         rate=200)
+        return [(row["rank"], row["outcome"]) for row in rows]
+
+    def test_one_seed_shows_no_tie(self):
+        self.assertEqual(self.ranks(1), [("1", "inconclusive"), ("1", "inconclusive"), ("3", "behind")])
+
+    def test_tied_designs_share_a_rank(self):
+        self.assertEqual(self.ranks(3), [("1", "tie"), ("1", "tie"), ("3", "behind")])
+
+
+class Tables(SummaryTest):
+    def test_only_several_seeds_give_intervals(self):
+        for seeds in (1, 3):
+            row = self.rows("run", "--over=strategy=jump,ring", "--rank-by=p99", "--out=r", f"--seeds={seeds}")[0]
+            self.assertEqual("p99_us_low" in row, seeds > 1)
+        self.assertLess(float(row["p99_us_low"]), float(row["p99_us"]))
+        self.assertLess(float(row["p99_us"]), float(row["p99_us_high"]))
+
+    def test_capacity_prints_plain_numbers(self):
+        (row,) = self.rows("capacity", "--seeds=1")
+        self.assert_within(float(row["max_throughput_per_s"]), 6000, 0.1)
+        self.assert_within(float(row["max_cpu_fraction"]), 0.97, 0.04)
+
+
+main()
