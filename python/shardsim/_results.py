@@ -171,7 +171,9 @@ class RunResult(Result):
     def _points(self) -> DataFrame:
         metrics = self.runs.drop(columns=["file", "seed", "config_hash"]).select_dtypes("number")
         means = {f"{name}.mean": value for name, value in metrics.iloc[0].items()}
-        return _tables.from_rows([{"design": self.data["name"], "runs": 1} | means])
+        bounds = " ".join(f"{name}={bound}" for name, bound in self.data.get("bounds", {}).items())
+        summary = _tables.scalars(self.data["summary"]) | {"bounds": bounds} if "summary" in self.data else {}
+        return _tables.from_rows([{"design": self.data["name"]} | summary | {"runs": 1} | means])
 
 
 class SweepResult(Result):

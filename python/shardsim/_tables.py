@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 Row = dict[str, Any]
 
-_TEXT_COLUMNS = ("design", "flag", "outcome", "file", "config_hash", "error")
+_TEXT_COLUMNS = ("design", "challenge", "resource", "bounds", "flag", "outcome", "file", "config_hash", "error")
 # Columns of the per-node table, and the metric group whose `loads` fills each.
 _NODE_COLUMNS = {"utilisation": "node", "requests": "node_requests", "stored_bytes": "storage"}
 # The terminal's headline columns, and the metrics behind each; the first that a table has counts.
@@ -166,6 +166,8 @@ def node_rows(metrics: Mapping[str, Any]) -> list[Row]:
     hotspot = metrics.get("hotspot", {})
     groups = {column: hotspot[group] for column, group in _NODE_COLUMNS.items() if group in hotspot}
     by_id = all(group["loads_by"] == "id" for group in groups.values() if group["loads"])
+    if "utilisation" in groups:  # a result lists the demand only if it is not the utilization
+        groups["demand"] = metrics.get("demand", {}).get("node", groups["utilisation"])
     rows = rows_of_columns({column: group["loads"] for column, group in groups.items()})
     if by_id:
         return [{"node": i, **row} for i, row in enumerate(rows)]
