@@ -51,6 +51,13 @@ class Values(SummaryTest):
         self.assertEqual([heavy["summary"]["holds"], heavy["summary"]["p99_us"], heavy["bounds"]["p99_us"]],
                          [0, None, "unbounded"])
 
+    def test_every_seed_of_a_sweep_has_its_hottest_key(self):
+        sweep = self.stored("--over=strategy=jump,ring", "--seeds=5", "--rank-by=p99", **HOT)
+        self.assertEqual(len(sweep["points"]), 10)
+        for point in sweep["points"]:
+            summary = json.loads((self.folder / "r" / point["file"]).read_text())["summary"]
+            self.assert_within(summary["hottest_key_fraction"], 0.4, 0.07)
+
     def test_unfinished_join_counts_whole(self):
         result = self.stored(**JOIN)
         summary = result["summary"]

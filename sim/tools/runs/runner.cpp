@@ -132,6 +132,9 @@ class StoredRuns {
     record.status = RunStatus::ok;
     record.summary = summarize_run(record, config, store_.slo);
     if (run == 0) return;  // it supplies the suggestions for misspelled metrics
+    if (config_.points[run].replication >= store_.explaining_seeds) {
+      for (const std::string& metric : store_.explaining) record.metrics.erase(metric);
+    }
     std::vector<std::string> keep = store_.keep;
     // Most workloads use few of their system's operations.
     std::erase_if(keep, [&](const std::string& metric) {

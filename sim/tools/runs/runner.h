@@ -67,6 +67,9 @@ struct ResultStore {
   std::function<void(std::size_t run, RunRecord&)> complete{};
   /// The metrics to keep in memory besides main_metrics(). The first run keeps all.
   std::vector<std::string> keep{};
+  /// Those of `keep` that only the first `explaining_seeds` runs of a point keep.
+  std::vector<std::string> explaining{};
+  std::uint32_t explaining_seeds{};
   /// Receives the progress of the config's first run; may be empty.
   std::function<void(const RunProgress&)> first_run{};
   /// Read stored runs that used a plug-in. Its program may change between sweeps, so this is safe

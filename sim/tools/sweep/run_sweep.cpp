@@ -53,9 +53,6 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
   std::erase_if(explaining, [&](const std::string& m) { return std::ranges::contains(keep, m); });
   keep.insert(keep.end(), explaining.begin(), explaining.end());
   const auto complete = [=, &config, &options, &meter](std::size_t run, RunRecord& record) {
-    if (config.points[run].replication >= kMinReplications) {
-      for (const std::string& metric : explaining) record.metrics.erase(metric);
-    }
     if (need == ThroughputNeed::unavailable) record.metrics.erase(kMaxThroughput);  // an estimate
     if (!needs_measurement(need)) return;
     const std::uint32_t seed = config.points[run].replication;
@@ -72,6 +69,8 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .read_only = options.merge,
           .complete = complete,
           .keep = std::move(keep),
+          .explaining = std::move(explaining),
+          .explaining_seeds = kMinReplications,
           .first_run = options.first_run,
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs,
           .point_costs = options.point_costs,
