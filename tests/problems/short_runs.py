@@ -109,7 +109,7 @@ class ShortRuns(CommandTest):
 
     def test_worst_cell_runs_in_full_under_every_seed(self):
         self.assertEqual(short_cells(self.quick(PROBLEM, "--seeds=3")["designs"][1]), ["normal", "peak"])
-        self.assertIn(",screened,demand.", (self.folder / "r/index.csv").read_text().splitlines()[0])
+        self.assertIn("screened", (self.folder / "r/index.csv").read_text().splitlines()[0].split(","))
         self.assertIn('Recommended: "fast"',
                       self.words("sweep", PROBLEM, "--quick", "--seeds=3", "--merge", "--out=r", **FOUR_CORES))
 

@@ -54,14 +54,14 @@ class Strengths(CommandTest):
             card = self.card("kv_store", "--design=ring", "--challenge=hot writes", **SHORT, **settings)
             self.assertAlmostEqual(card["strengths"]["hot writes"]["value"], share)
 
-    def test_added_built_in_design_keeps_the_numbers_and_columns_of_others(self):
+    def test_added_built_in_design_keeps_the_numbers_of_others_and_has_its_columns(self):
         config = {"extends": "orders", "designs": {"mine": {"orders": {"lines": 1}}}}
         cards = self.cards(config, "--challenge=normal", "--over=nodes=6,9", customers=1000, rate=200, **SHORT)
         designs = cards[1]["designs"]
         self.assertEqual([design["cells"][0]["file"][:8] for design in designs[-2:]], ["011_mine", "013_orde"])
         self.assertEqual([design["complexity"] for design in designs], [0, 1, 3, 4, 6, 5, 2])
         for table in ("index.csv", "points.csv"):
-            self.assertIn(",orders.by_customer,demand.", (self.folder / "r" / table).read_text().splitlines()[0])
+            self.assertIn("orders.by_customer", (self.folder / "r" / table).read_text().splitlines()[0].split(","))
 
     def test_design_that_only_adds_a_mechanism_is_never_simpler(self):
         designs = {"both": {"mitigations": ["coalescing", "salting"]}, "one": {"mitigations": ["coalescing"]}}

@@ -31,7 +31,6 @@ std::vector<std::string> citable_metrics(const RankedSweep& ranked) {
   for (const Harm& harm : harms()) all.push_back(harm.metric);
   for (const std::string& operation : operations_by_frequency(ranked.ranking)) {
     const std::string name = operation_of_metric(operation);
-    all.push_back(operation + "/partitions_touched");
     all.push_back(busiest_node_share_metric(unescape_pointer_segment(name)));
     if (ranked.ranking.error_metric != kErrorRate) all.push_back(operation_error_rate(name));
   }
@@ -49,6 +48,11 @@ std::vector<std::string> metrics_of_tables(const RankedSweep& ranked) {
     append_unique(metrics, slo_metric(part));
   std::set<std::string> others;
   for (const RunRecord& run : runs) others.insert_range(listed_metrics_of(run));
+  // An operation has its columns even if an overload lets none of its requests complete.
+  for (const std::string& operation : operations_by_frequency(ranked.ranking)) {
+    for (const char* ending : kMainOperationMetrics) others.insert(operation + ending);
+    others.insert(operation + "/partitions_touched");
+  }
   for (const std::string& metric : citable_metrics(ranked)) {
     const auto has_it = [&](const RunRecord& run) {
       return !std::isnan(run.metrics.find(metric).value_or(NAN));
