@@ -308,10 +308,11 @@ TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
   EXPECT_NEAR(std::stod(cell("ops.get.offered.high")), sum / 3 + half_width, 1e-9 * sum);
 }
 
-// Sweeps often have thousands of runs, each with a thousand metrics.
-TEST(Sweep, SweepRetainsUnder16KiBOfHeapPerFinishedRun) {
+// Sweeps often have thousands of runs, each with a thousand metrics. The first 100 runs fill the
+// bounded caches, which would count as memory per run.
+TEST(Sweep, SweepRetainsUnder10KiBOfHeapPerFinishedRun) {
   const InFreshFolder folder{"sweep_memory"};
-  const ConfigFile c = config(R"({"duration": "1ms", "replications": 20, "cluster": {"nodes": 3},
+  const ConfigFile c = config(R"({"duration": "1ms", "replications": 200, "cluster": {"nodes": 3},
                                   "workload": {"keys": {"count": 10}}})");
   std::vector<std::size_t> allocated;
   SweepOptions options{.folder = "results", .csv = {}, .jobs = 1};
@@ -319,8 +320,8 @@ TEST(Sweep, SweepRetainsUnder16KiBOfHeapPerFinishedRun) {
     if (p.done > allocated.size()) allocated.push_back(mallinfo2().uordblks);
   };
   execute_sweep(c, options);
-  ASSERT_EQ(allocated.size(), 20u);
-  EXPECT_LT(allocated[19], allocated[4] + std::size_t{15} * 16'384);
+  ASSERT_EQ(allocated.size(), 200u);
+  EXPECT_LT(allocated[199], allocated[99] + std::size_t{100} * 10'240);
 }
 
 // The limit on the number of runs is checked before any sweep point is parsed or run.
