@@ -97,7 +97,7 @@ TEST(Breakeven, VaryingTwoSettingsPrintsAGridOfTheBestDesign) {
   EXPECT_EQ(found["rows"][4]["second_at"], 0.9);
   EXPECT_EQ(found["rows"][0]["values"][4]["at"], 9);
   json.back() = "--format=csv";
-  EXPECT_TRUE(say(json).out.starts_with("\"get, by nodes\",5,6,7,8,9,turns at\n0.8,quorum"));
+  EXPECT_TRUE(say(json).out.starts_with("\"get, by nodes\",5,6,7,8,9,crossover\n0.8,quorum"));
 }
 
 // Searches compute the random hash baseline (`chance`) only on request, because it is expensive.
