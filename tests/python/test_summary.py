@@ -1,6 +1,6 @@
-"""Goal: the screen, JSON, CSV and DataFrames show one set of numbers. Method: run a random config of each system, healthy
-and overloaded, and compare the outputs. The test's id has the seed, which always gives the same result, so nothing fails
-by chance."""
+"""Goal: the screen, JSON, CSV and DataFrames show one set of numbers. Method: run a random config of each system,
+healthy and overloaded, and compare the outputs. The test's id has the seed, which always gives the same result, so
+nothing fails by chance."""
 
 import io
 import json
@@ -54,7 +54,8 @@ def load(request):
         "system": system, "seed": seed, "warmup": "200ms", "duration": "1200ms",
         "cluster": {"nodes": rng.choice([6, 9, 12]), "node": {"cores": 1, "service": "2ms"}},
         "store": {"replication": {"replicas": rng.choice([1, 3])}},
-        "workload": {"arrivals": {"rate": 100}, "keys": {"count": 5000, "distribution": {"zipf": rng.uniform(0.5, 1.2)}}},
+        "workload": {"arrivals": {"rate": 100},
+                     "keys": {"count": 5000, "distribution": {"zipf": rng.uniform(0.5, 1.2)}}},
         "clients": {"timeout": "100ms", "retries": 0},
     } | ({"feed": {"followers": {"mean": 5}}} if system == "feed" else {})
     Path("c.json").write_text(json.dumps(config))
@@ -72,7 +73,8 @@ def test_run_has_the_same_numbers_everywhere(load):
     assert load < 1 or not summary["holds"]
 
     headline = re.search(r"Summary: p99 (\S+) at (\S+) ops/s, errors (\S+), .*?imbalance ([<\d.]+x)", screen)
-    for text, name in zip(headline.groups(), ["p99_us", "offered_per_s", "error_fraction", "load_imbalance"], strict=True):
+    names = ["p99_us", "offered_per_s", "error_fraction", "load_imbalance"]
+    for text, name in zip(headline.groups(), names, strict=True):
         assert_shows(text, summary[name])
     assert int(re.search(r"CPU by node .*?\(node (\d+)\)", screen)[1]) == summary["busiest_node"]
     assert_row_equals(read_csv(command("run", "c.json", "--out", "r.json", "--format", "csv")).iloc[0], summary)
