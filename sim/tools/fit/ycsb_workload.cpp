@@ -8,6 +8,7 @@
 #include <cmath>
 #include <initializer_list>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -125,7 +126,8 @@ class YcsbTranslator {
                           std::initializer_list<std::string_view> supported) {
     const std::string_view value = text(name, *supported.begin());
     if (!std::ranges::contains(supported, value))
-      refuse(name, fmt::format("has no equivalent here; one of {}", fmt::join(supported, ", ")));
+      refuse(name, fmt::format("has no equivalent here; one of {}",
+                               fmt::join(std::span{supported}, ", ")));
     return value;
   }
 
