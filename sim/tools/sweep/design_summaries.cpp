@@ -11,6 +11,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/tools/help/setting_quantity.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/design_names.h"
 #include "sim/tools/summary/ranking_summary.h"
 #include "sim/tools/values/result_summary.h"

@@ -9,6 +9,7 @@
 #include "sim/tools/assessment/reason.h"
 #include "sim/tools/config/indirect_values.h"
 #include "sim/tools/output/data_table.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/design_summaries.h"
 #include "sim/tools/sweep/sweep_document.h"
