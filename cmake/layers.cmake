@@ -38,12 +38,12 @@ add_unit(placement OPTIONS ${hot} SOURCES models/placement/* models/lab/*)
 add_unit(systems OPTIONS ${hot} SOURCES models/*)
 
 add_layer(tools
-          FOLDERS sim/tools/values sim/tools/output sim/tools/stored sim/tools/settings sim/tools/stats
+          FOLDERS sim/tools/values sim/tools/output sim/tools/settings sim/tools/stats
                   sim/tools/scorecard/decision sim/tools/ranking sim/tools/scorecard/wording sim/tools/summary
-                  sim/tools/config sim/tools/assessment sim/tools/measurements sim/tools/help sim/tools/diagnosis
-                  sim/tools/runs sim/tools/search sim/tools/scorecard/runs sim/tools/capacity sim/tools/breakeven
-                  sim/tools/advise sim/tools/sweep sim/tools/why sim/tools/fit sim/tools/report sim/tools/compare
-                  sim/tools/cli
+                  sim/tools/stored sim/tools/config sim/tools/assessment sim/tools/measurements sim/tools/help
+                  sim/tools/diagnosis sim/tools/runs sim/tools/search sim/tools/scorecard/runs sim/tools/capacity
+                  sim/tools/breakeven sim/tools/advise sim/tools/sweep sim/tools/why sim/tools/fit sim/tools/report
+                  sim/tools/compare sim/tools/cli
           USES base products core)
 add_unit(ranking OPTIONS ${tool}
          SOURCES sim/tools/values/* sim/tools/output/* sim/tools/settings/* sim/tools/stats/* sim/tools/ranking/*

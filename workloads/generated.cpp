@@ -36,12 +36,10 @@ bool has_lasting_skew(const KeysConfig& keys) {
   return effective_popularity_drift(keys) * kMinutesPerDay < 1;
 }
 
-/// Empty without a challenge, and where a popularity rank is not the index of a key.
+/// Empty where a popularity rank is not the index of a key.
 std::vector<double> shares_of_lasting_large_keys(const KeysConfig& keys,
-                                                 const Popularity& popularity,
-                                                 const WorkloadInput& input) {
-  if (!input.window_start || !has_lasting_skew(keys) ||
-      keys.distribution == KeyDistribution::ycsb_scrambled ||
+                                                 const Popularity& popularity) {
+  if (!has_lasting_skew(keys) || keys.distribution == KeyDistribution::ycsb_scrambled ||
       keys.distribution == KeyDistribution::latest)
     return {};
   return shares_of_large_keys(popularity);
@@ -81,7 +79,7 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
       changes_(config.keys.flash, effective_popularity_drift(config.keys), config.keys.count,
                input.seed),
       popularity_(keys_->popularity()),
-      large_shares_(shares_of_lasting_large_keys(config.keys, popularity_, input)),
+      large_shares_(shares_of_lasting_large_keys(config.keys, popularity_)),
       zones_(std::max(input.zones, 1u)),
       constant_size_(config.value_size.bytes().kind() == Distribution::Kind::constant),
       keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),

@@ -176,9 +176,10 @@ void KeysConfig::describe(Fields& settings) {
   } else if (locality == Locality::text) {
     settings.without_effect("new_keys", "new keys sort as text too (./locality)");
   }
-  settings.field("flash", flash,
-                 "Flash crowds: each makes one random key hot for a limited time. In a challenge, "
-                 "they raise the keys that already have 1% of the requests, the largest first.");
+  settings.field(
+      "flash", flash,
+      "Flash crowds: each makes one key hot for a limited time. They raise the keys that "
+      "already have 1% of the requests, the largest first, and then random ones.");
   settings.field("drift", drift,
                  "Fraction of the popularity ranks that are reassigned to a random key per minute.",
                  {0, 60});

@@ -31,7 +31,7 @@ inline std::vector<Operation> with_batched_writes(std::span<const Operation> ope
 /// For the line `Assumed:`. `noun` names the records.
 inline std::string write_batch_text(std::uint32_t records, std::string_view noun) {
   if (records == 1) return "unbatched writes (write_batch=1)";
-  return fmt::format("{} {} per write, which counts as one op", records, noun);
+  return fmt::format("{} {} per write", records, noun);
 }
 
 /// A workload whose writes have `records` each. Their keys are drawn independently, except that a

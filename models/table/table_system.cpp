@@ -320,7 +320,7 @@ constexpr std::array<Operation, 2> kDefaultTableQueries{
       0.5}}};
 
 constexpr std::array<std::string_view, 6> kShardKeyMetrics{
-    "/metrics/hotspot/carried_per_s",          "/metrics/hotspot/node/max_over_mean",
+    "/metrics/hotspot/max_throughput_per_s",   "/metrics/hotspot/node/max_over_mean",
     "/metrics/hotspot/storage/max_over_mean",  "/metrics/table/largest_partition_bytes",
     "/metrics/ops/<operation>/latency_us/p99", "/metrics/ops/<operation>/partitions_touched"};
 

@@ -118,7 +118,7 @@ class _Call:
 
 
 def _warn_about_result(result: Result) -> None:
-    for entry in result.data.get("doubts", []):
+    for entry in result.data.get("warnings", []):
         point = ", ".join(f"{setting} = {value}" for setting, value in entry.get("point", {}).items())
         text = ": ".join(filter(None, [entry["setting"], entry["text"]])) + (f" (with {point})" if point else "")
         warn(ShardsimWarning(text, entry["setting"]))

@@ -164,8 +164,8 @@ class RunResult(Result):
 
     def _runs(self) -> Iterator[tuple[Row, Row, dict[str, Any]]]:
         row = {"file": self.path.name, "seed": self.data["seed"], "config_hash": self.data["config_hash"]}
-        if searched := self.data.get("carried_per_s"):
-            row |= _tables.scalars({"hotspot.carried_per_s": searched[0]})
+        if searched := self.data.get("max_throughput_per_s"):
+            row |= _tables.scalars({"hotspot.max_throughput_per_s": searched[0]})
         yield row, {"seed": row["seed"]}, _metrics_with_demand(self.data)
 
     def _points(self) -> DataFrame:

@@ -18,15 +18,15 @@ Row = dict[str, Any]
 
 _TEXT_COLUMNS = ("design", "challenge", "resource", "bounds", "flag", "outcome", "file", "config_hash", "error")
 # Columns of the per-node table, and the metric group whose `loads` fills each.
-_NODE_COLUMNS = {"utilisation": "node", "requests": "node_requests", "stored_bytes": "storage"}
+_NODE_COLUMNS = {"utilisation": "served", "requests": "node_requests", "stored_bytes": "storage", "demand": "node"}
 # The terminal's headline columns, and the metrics behind each; the first that a table has counts.
 _SHORT_NAMES = {
-    "max_throughput": ["hotspot.carried_per_s"],
+    "max_throughput": ["hotspot.max_throughput_per_s"],
     "throughput": ["requests.goodput_per_s"],
     "p99": ["requests.latency_us.p99"],
-    "errors": ["requests.latency_us.never_fraction"],
+    "errors": ["requests.error_fraction"],
     "max_cpu": ["hotspot.node.max"],
-    "imbalance": ["demand.max_over_mean", "hotspot.serving_nodes.max_over_mean", "hotspot.node.max_over_mean"],
+    "imbalance": ["hotspot.serving_nodes.max_over_mean", "hotspot.node.max_over_mean"],
     "data_moved": ["rebalance.keys_moved_over_all"],
     "stale_reads": ["replication.stale_fraction"],
     "demand": ["demand.peak"],
@@ -115,8 +115,8 @@ def _strength_columns(strength: Mapping[str, Any]) -> Row:
     return {"strength": strength.get("set", strength.get("text", "")), "strength_value": _cell(strength.get("value"))}
 
 
-def _imbalance_of_demand(measurements: list[Row]) -> Any:
-    return next((_cell(m.get("demand")) for m in measurements if m["metric"].endswith("/max_over_mean")), math.nan)
+def _imbalance(measurements: list[Row]) -> Any:
+    return next((_cell(m["value"]) for m in measurements if m["metric"].endswith("/max_over_mean")), math.nan)
 
 
 def scored_design_rows(summary: Mapping[str, Any]) -> list[Row]:
@@ -126,7 +126,7 @@ def scored_design_rows(summary: Mapping[str, Any]) -> list[Row]:
         | {"recommended": design["name"] == card["recommended"]}
         | {name: _cell(design.get(name)) for name in ("holds", "headroom", "limiting_challenge", "growth_limit")}
         | {_dotted(measured["metric"]): _cell(measured["value"]) for measured in design.get("measurements", [])}
-        | {"demand.max_over_mean": _imbalance_of_demand(design.get("measurements", []))}
+        | {"demand.max_over_mean": _imbalance(design.get("measurements", []))}
         for card in summary.get("scorecards", [])
         for design in card["designs"]
     ]
@@ -166,8 +166,6 @@ def node_rows(metrics: Mapping[str, Any]) -> list[Row]:
     hotspot = metrics.get("hotspot", {})
     groups = {column: hotspot[group] for column, group in _NODE_COLUMNS.items() if group in hotspot}
     by_id = all(group["loads_by"] == "id" for group in groups.values() if group["loads"])
-    if "utilisation" in groups:  # a result lists the demand only if it is not the utilization
-        groups["demand"] = metrics.get("demand", {}).get("node", groups["utilisation"])
     rows = rows_of_columns({column: group["loads"] for column, group in groups.items()})
     if by_id:
         return [{"node": i, **row} for i, row in enumerate(rows)]

@@ -124,8 +124,7 @@ std::string run_cell(std::string_view request,
     replay.observe(now);
     progress(now);
   };
-  const RunResult result =
-      run_scenario(scenario, {.progress = observe, .measures_excess_demand = true});
+  const RunResult result = run_scenario(scenario, {.progress = observe});
   const RunRecord run{
       .point = cell.config.points[0].values,
       .status = RunStatus::ok,

@@ -70,7 +70,7 @@ export function curves(section) {
     if (!(section.turns || isRanked || tells(values, metric.pointer)) || !values.some(Number.isFinite)) return [];
     const { unit, factor } = unitOf(metric.dimension, Math.max(...values.filter(Number.isFinite)));
     const title = titleOf(metric);
-    const showsScaling = isClusterSize(along) && metric.pointer === '/metrics/hotspot/carried_per_s';
+    const showsScaling = isClusterSize(along) && metric.pointer === '/metrics/hotspot/max_throughput_per_s';
     const panels = linesOf(section, metric, factor, unit).map((p) => (showsScaling ? withLinearScaling(p) : p));
     // Linear scaling is a straight line only if both axes are of one kind.
     const isWide = ticks.at(-1).at >= 20 * ticks[0].at;

@@ -74,7 +74,7 @@ const dataMoved = '/metrics/rebalance/keys_moved_over_all';
 const isCountOfErrorRate = ({ pointer }, { metrics, ranking }) =>
   pointer === '/metrics/requests/failed/total' &&
   pointer !== ranking?.metric &&
-  metrics.some((m) => m.pointer === '/metrics/requests/latency_us/never_fraction');
+  metrics.some((m) => m.pointer === '/metrics/requests/error_fraction');
 
 function allOf(whole, withRepeats) {
   if (whole.scorecards) return scorecardFigures(whole);

@@ -4,7 +4,7 @@ import { distinct, isRate, looksOf, swept } from './designs.js';
 import { lineChart } from './line_chart.js';
 import { numberOf, readable, unitOf } from './units.js';
 
-const carried = '/metrics/hotspot/carried_per_s';
+const carried = '/metrics/hotspot/max_throughput_per_s';
 
 /** The middle one of some numbers. */
 const median = (numbers) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];

@@ -180,7 +180,7 @@ export function recordOf(section, figures) {
     facts: lines.map(factOf),
     authored,
     setup: setupOf(section),
-    warnings: section.doubts.map((d) => {
+    warnings: section.warnings.map((d) => {
       const point = Object.entries(d.point ?? {}).map(([setting, value]) => `${setting.replace(/(?<=^\/challenge)\/name$/, '').split('/').pop()} ${value}`);
       return `${d.setting}: ${d.text}${point.length > 0 ? ` (${point.join(', ')})` : ''}`;
     }),

@@ -12,8 +12,7 @@ import { readable, unitOf } from './units.js';
 /**
  * @typedef {{ start_s: number, window_start_s: number, window_end_s: number,
  *   bounds: { metric: string, limit: number }[] }} Challenge
- * @typedef {{ name: string, replay: Replay, challenge: Challenge, rows: Record<string, number>[],
- *   hasLateErrors: boolean }} Run
+ * @typedef {{ name: string, replay: Replay, challenge: Challenge, rows: Record<string, number>[] }} Run
  * @typedef {{ value: string, words: string, chart: Mark }} Panel
  */
 
@@ -76,7 +75,7 @@ function timelinePanel({ field, words, text }, run, all, time_s, width) {
   const { value } = steps[frameAt(steps.map((step) => step.to_s), time_s)];
   return {
     value: hasStopped(run, time_s) || Number.isNaN(value) ? '–' : text(value),
-    words: field === 'failed_per_s' && run.hasLateErrors ? `${words}; some requests fail after the window` : words,
+    words,
     chart: stepChart({ steps, axis, challenge, end_s, time_s, namesPhases: field === timelines[0].field }, { width, theme: theme() }),
   };
 }
@@ -92,11 +91,7 @@ function panelElement({ name }, { value, words, chart }) {
 /** @param {{ name: string, result: CellResult }} design @returns {Run} */
 function runOf({ name, result }) {
   const metrics = JSON.parse(result.metrics);
-  const { challenge, timeline } = metrics;
-  // The verdict also counts requests that time out after the timeline ends.
-  const drawn = timeline.failed.reduce((/** @type {number} */ sum, /** @type {number} */ count) => sum + count, 0);
-  const hasLateErrors = challenge.errors_before + challenge.window_errors > drawn;
-  return { name, replay: result.replay, challenge, rows: timelineRows(metrics), hasLateErrors };
+  return { name, replay: result.replay, challenge: metrics.challenge, rows: timelineRows(metrics) };
 }
 
 /** @param {(time_s: number) => void} moved gets each time at which the reader stops the replay */

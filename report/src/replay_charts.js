@@ -95,7 +95,7 @@ export function latencyAxis(values, slo, text) {
 
 /** An axis from zero, which is flat if all values are zero. @param {number[]} values @returns {Axis} */
 export function rateAxis(values) {
-  const max = 1.05 * Math.max(...values);
+  const max = 1.05 * Math.max(0, ...values.filter(Number.isFinite));
   const ticks = roundTicks(0, max, 3).map((at) => ({ at, text: tickText(at) }));
   return { min: 0, max, isLog: false, height: max > 0 ? 56 : 10, ticks };
 }

@@ -117,7 +117,7 @@ function scorecardFigure(card) {
         breaking_point: breakingPointOf(card, design),
         ...Object.fromEntries((design.measurements ?? []).map(({ metric, value }) => [metric.replace(/^\/metrics/, 'design').replaceAll('/', '.'), value])),
         demand,
-        'design.demand.max_over_mean': design.measurements?.find(({ metric }) => metric.endsWith('/max_over_mean'))?.demand ?? null,
+        'design.demand.max_over_mean': design.measurements?.find(({ metric }) => metric.endsWith('/max_over_mean'))?.value ?? null,
       })),
     ),
     draw: (view) => drawScorecard(designs, card.challenges, view),

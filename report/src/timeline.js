@@ -17,11 +17,13 @@ export function timelineRows({ timeline: t, challenge }) {
   // A challenge's window may end within the last interval.
   const left = (i) => challenge?.window_end_s - t.start_s[i];
   const length = (i) => (i === t.start_s.length - 1 && left(i) > 0 ? Math.min(left(i), t.interval_s) : t.interval_s);
+  // The rates of an interval are unknown while over 1% of its requests have not ended.
+  const rate = (counts, i) => (99 * t.unfinished?.[i] > t.completed[i] + t.failed[i] ? NaN : counts[i] / length(i));
   return t.start_s.map((start, i) => ({
     start_s: start,
-    completed_per_s: t.completed[i] / length(i),
+    completed_per_s: rate(t.completed, i),
     p99_us: numberOf(t.p99_us[i]),
-    failed_per_s: t.failed[i] / length(i),
+    failed_per_s: rate(t.failed, i),
     ...(t.max_utilisation && { max_cpu_percent: percent(t.max_utilisation[i]) }),
     ...(t.moved_bytes && { moved_mb_per_s: t.moved_bytes[i] / 1e6 / length(i) }),
     ...(t.hit_ratio && { hit_percent: percent(t.hit_ratio[i]) }),
@@ -380,11 +382,11 @@ export function timeline(section) {
   const labeled = mostEvents - challengeEvents(points).length;
   const notes = [
     challengesOf(points).length > 0 && 'A design must hold in the shaded window.',
-    measured((us, { completed }, i) => us === null && completed[i] > 0) &&
+    measured((us, { completed, unfinished }, i) => us === null && completed[i] > 0 && !unfinished?.[i]) &&
       'The run is sampled; p99 holds its last value between samples.',
     measured((us) => us === 'Infinity') && '“Unbounded” means that more than 1% of the requests failed.',
     eventsOf(points).length > 0 &&
-      'Requests are counted when they end, so requests to a down node appear when they time out.',
+      'Requests count where they start; a line ends where over 1% of them were unfinished.',
     section.points.some((p) => p.runs > 1) && 'Each design’s first seed is shown.',
     howMany(points, timed).trim(),
     eventsOf(points).length > labeled &&

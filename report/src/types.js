@@ -97,7 +97,7 @@
  * @property {string} [source]
  * @property {string} answer
  * @property {{ passed: boolean, text: string }[]} expect
- * @property {{ setting: string, text: string, point?: Object<string, unknown> }[]} doubts
+ * @property {{ setting: string, text: string, point?: Object<string, unknown> }[]} warnings
  * @property {{ of?: string, simulated?: string, assumed?: string, assumptions?: { topic: string, values: string[] }[], failure?: string, plan?: string }} [setup]
  * @property {{ pointer: string, title: string }[]} settings
  * @property {Metric[]} metrics

@@ -251,7 +251,7 @@ test('a sweep over two numbers shows who is the best where', async () => {
   const first = ranking.groups
     .map(({ order }) => compared[order[0]])
     .find(({ values }) => values['/cluster/nodes'] === 32 && values['/workload/keys/count'] === 100000);
-  assert.equal(metric, '/metrics/hotspot/carried_per_s'); // more is better
+  assert.equal(metric, '/metrics/hotspot/max_throughput_per_s'); // more is better
   const best = first.metrics[metric].value;
   const digits = best.toExponential(2).replace('.', '').slice(0, 3);
   assert.match(texts, new RegExp(`[ >]${[...digits].join('[.,]?')}`));

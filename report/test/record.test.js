@@ -32,7 +32,7 @@ const sectionOf = (settings, names, metrics = [cpu], more = {}) =>
     question: 'Which?',
     answer: '',
     expect: [],
-    doubts: [],
+    warnings: [],
     settings: settings.map((pointer) => ({ pointer, title: pointer.split('/').at(-1) })),
     metrics,
     points: names.map((own, i) => ({

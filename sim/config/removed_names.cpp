@@ -38,6 +38,21 @@ std::span<const Renamed> removed_metrics() {
        "/metrics/rebalance/operations/<index>/largest_flows"},
       {"/metrics/requests/latency_us/with_failures", "/metrics/requests/latency_us"},
       {"/metrics/ops/<operation>/latency_us/with_failures", "/metrics/ops/<operation>/latency_us"},
+      {"/metrics/requests/latency_us/never_fraction", "/metrics/requests/error_fraction"},
+      {"/metrics/ops/<operation>/latency_us/never_fraction",
+       "/metrics/ops/<operation>/error_fraction"},
+      {"/metrics/hotspot/carried_per_s", "/metrics/hotspot/max_throughput_per_s"},
+      {"/metrics/hotspot/<load>/best", "/metrics/hotspot/<load>/lower_bound"},
+      {"/metrics/hotspot/<load>/chance", "/metrics/hotspot/<load>/random_hash"},
+      {"/metrics/rebalance/moved_bytes", "/metrics/rebalance/sent_bytes"},
+      {"/metrics/rebalance/keys_moved", "/metrics/rebalance/planned_replicas"},
+      {"/metrics/rebalance/operations/<index>/moved_bytes",
+       "/metrics/rebalance/operations/<index>/sent_bytes"},
+      {"/metrics/rebalance/operations/<index>/keys_moved",
+       "/metrics/rebalance/operations/<index>/planned_replicas"},
+      {"/metrics/timeline/failed_by_start", "/metrics/timeline/failed"},
+      {"/metrics/demand/lower_bound", "/metrics/hotspot/node/lower_bound"},
+      {"/metrics/demand/busiest_node", "/metrics/hotspot/node/hottest/0/id"},
   };
   return names;
 }

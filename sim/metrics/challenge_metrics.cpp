@@ -41,10 +41,7 @@ FullestSpace fullest_space_of(const ChallengeMetrics& run) {
 
 void describe_challenge_verdict(const ChallengeMetrics& run, const Judgment& verdict,
                                 MetricSink& sink) {
-  const double peak = std::fmax(run.peak_utilization, fullest_space_of(run).utilization);
-  const FailedCheck worst = verdict.holds()
-                                ? FailedCheck{.brief = fmt::format("{:.0f}%", 100 * peak)}
-                                : verdict.failed[0];
+  const FailedCheck worst = verdict.holds() ? FailedCheck{} : verdict.failed[0];
   std::vector<std::string_view> failures;
   for (const FailedCheck& failed : verdict.failed) {
     if (failures.empty() || failures.back() != design_check_name(failed.check))
@@ -61,11 +58,11 @@ void describe_challenge_verdict(const ChallengeMetrics& run, const Judgment& ver
             "bound, no_requests, limit, refused and undecided that applies, or none.");
   sink.text("failures", fmt::format("{}", fmt::join(failures, " ")),
             "All that apply, separated by spaces.");
-  sink.text("cell", worst.brief, "The first failure in brief, or else the peak utilization.");
   std::string reason = verdict.reason();
   if (!reason.empty() && !run.rare_request.empty())
     reason += fmt::format(", after a rare, expensive {} request", run.rare_request);
   sink.text("reason", reason, "All failures in words; empty if the design holds.");
+  sink.text("brief_reason", worst.brief, "The first of them in two or three words.");
 }
 
 void describe_challenge_requests(const ChallengeMetrics& run, MetricSink& sink) {
@@ -188,7 +185,7 @@ bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double fro
       continue;
     // An instant move stays open while writes are forwarded, which outlasts a short run.
     if (metrics["challenge"].contains("short_run") && operation["planned_bytes"].is_number() &&
-        operation["moved_bytes"] >= 0.99 * operation["planned_bytes"].get<double>())
+        operation["sent_bytes"] >= 0.99 * operation["planned_bytes"].get<double>())
       continue;
     const auto start_s = operation["start_s"].get<double>();
     const double end_s = operation["duration_s"].is_number()
@@ -254,7 +251,7 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
   const char* const moved =
       stored->contains("judged_moved_over_all") ? "judged_moved_over_all" : "moved_over_all";
   return ChallengeOutcome{.name = text("name"),
-                          .verdict = {*failure, text("cell"), text("reason"), failures},
+                          .verdict = {*failure, text("brief_reason"), text("reason"), failures},
                           .errors = number("error_fraction"),
                           .errors_before = number("error_before_fraction"),
                           .peak_utilization = number("peak_utilization"),

@@ -62,8 +62,8 @@ struct ChallengeMetrics {
 };
 
 struct ChallengeVerdict {
-  DesignCheck failure{};  ///< the worst one
-  std::string cell{};     ///< "30% errors"; the peak utilization, "34%", if the design holds
+  DesignCheck failure{};       ///< the worst one
+  std::string brief_reason{};  ///< of that one: "30% errors"
   /// All failures, as a clause: "30% of the requests fail, and the most loaded node is saturated".
   /// Empty if the design holds.
   std::string reason{};

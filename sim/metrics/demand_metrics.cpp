@@ -135,30 +135,22 @@ void describe_demand(const Demand& demand, MetricSink& sink) {
                    sink.called("the length of the peak", "peak length");
                  });
   sink.number("max_over_mean", demand.imbalance,
-              "Load imbalance (max/mean) of the CPU demand, over the nodes of "
-              "hotspot.serving_nodes.",
-              kAtLeastOne);
+              "The max_over_mean of hotspot.serving_nodes, or else of hotspot.node.", kAtLeastOne);
   sink.called("the load imbalance (max/mean)", "demand max/mean");
-  sink.number("lower_bound", demand.imbalance_lower_bound,
-              "Lower bound on max_over_mean for any placement; null unless all nodes serve and "
-              "key popularity determines their load.",
-              kAtLeastOne);
-  sink.called("the lower bound on the load imbalance", "demand lower bound");
   sink.number("mean_cpu_fraction", demand.serving_cpu_mean,
               "The mean CPU demand of the nodes of hotspot.serving_nodes.");
   sink.called("the mean CPU demand of the serving nodes", "mean CPU demand");
   sink.in_percent();
-  sink.number("busiest_node", demand.busiest_node,
-              "The id of the node with the highest CPU demand.");
-  sink.called("the node with the highest CPU demand", "busiest node id");
   sink.number("requests_max_over_mean", demand.request_imbalance,
               "Imbalance (max/mean) of the requests that the same nodes are offered.", kAtLeastOne);
   sink.called("the imbalance of the offered requests", "offered request imbalance");
   describe_demand_by_resource(demand, sink);
   describe_demand_by_origin(demand, sink);
-  sink.object_if(
-      demand.is_of_ample_run, "node", "Present only if the demand differs from hotspot.node.",
-      [&] { describe_load_distribution(demand.node_cpu, {}, "CPU demand of a node.", sink); });
+  sink.object_if(demand.is_of_ample_run, "node",
+                 "Present only if a run with ample capacity has measured it.", [&] {
+                   describe_load_distribution(demand.nodes.cpu.loads, demand.nodes.cpu.weights,
+                                              "CPU demand of a node.", sink);
+                 });
   sink.object_if(demand.added_bytes_per_day > 0, "growth", "Present only if records accumulate.",
                  [&] {
                    sink.number("daily_bytes", demand.added_bytes_per_day,

@@ -10,6 +10,7 @@
 
 #include "sim/cluster/work_counters.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/metrics/node_hotspots.h"
 #include "sim/metrics/resource_kinds.h"
 
 namespace shardsim {
@@ -55,12 +56,10 @@ struct Demand {
   bool is_of_ample_run{};
   DemandBound bound{};
   PerResource<DemandOnResource> resources{};
-  double imbalance{kUnknown};
-  double imbalance_lower_bound{kUnknown};
-  double serving_cpu_mean{kUnknown};  ///< the mean to which `imbalance` refers
-  double busiest_node{kUnknown};      ///< the id of the node with the highest CPU demand
+  LoadByNode nodes{};
+  double imbalance{kUnknown};         ///< of the CPU demand of the serving nodes
+  double serving_cpu_mean{kUnknown};  ///< its mean
   double request_imbalance{kUnknown};
-  std::vector<double> node_cpu{};  ///< by node
   // The parts of the mean CPU demand.
   double operations{kUnknown};
   double background{kUnknown};

@@ -12,6 +12,7 @@
 #include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/metrics/node_hotspots.h"
 #include "sim/metrics/node_loads.h"
 #include "sim/metrics/uneven_domains.h"
 
@@ -19,7 +20,7 @@ namespace shardsim {
 namespace {
 
 constexpr std::size_t kMaxListedLoads = 1000;
-// Above this many nodes or partitions, the random-hash baseline (`chance`) is null, because
+// Above this many nodes or partitions, the random-hash baseline is null, because
 // simulating it would take too long.
 constexpr std::size_t kMaxForRandomBaseline = 100'000;
 
@@ -46,9 +47,8 @@ struct Hotspot {
   std::vector<double> loads{};
   /// The weight of each node or partition, by which its load is divided; empty means all 1.
   std::vector<double> weights{};
-  double lower_bound{kUnknown};
-  double chance{kUnknown};
-  double over_capacity_s{kUnknown};
+  ImbalanceBaselines baselines{};
+  double error_rate{};  ///< see ImbalanceLowerBound::with_errors()
   std::function<std::string(std::size_t)> name_of{};
 };
 
@@ -78,12 +78,12 @@ void describe_imbalance_and_baselines(double max_over_mean, double lower_bound,
   sink.number("max_over_mean", max_over_mean, "Load imbalance (max/mean); 1 is perfectly balanced.",
               kAtLeastOne);
   sink.called("the " + labels.phrase + " imbalance (max/mean)", labels.title + " max/mean");
-  sink.number("best", lower_bound,
+  sink.number("lower_bound", lower_bound,
               "Lower bound on max_over_mean for any placement with the same expected load, "
               "replication factor, failure domain spread, leaders and weights.",
               kAtLeastOne);
   sink.called("the lower bound on " + labels.phrase + " imbalance");
-  sink.number("chance", random_hash_baseline,
+  sink.number("random_hash", random_hash_baseline,
               "Random-hash baseline: the expected max_over_mean of an ideal hash function.",
               kAtLeastOne);
   sink.called("the " + labels.phrase + " imbalance of a random hash");
@@ -91,8 +91,9 @@ void describe_imbalance_and_baselines(double max_over_mean, double lower_bound,
 
 void describe_load_imbalance(const Hotspot& hotspot, MetricSink& sink) {
   const Imbalance i = imbalance(hotspot.loads, hotspot.weights);
-  describe_imbalance_and_baselines(i.max_over_mean, hotspot.lower_bound, hotspot.chance,
-                                   hotspot.labels, sink);
+  describe_imbalance_and_baselines(i.max_over_mean,
+                                   hotspot.baselines.lower_bound.with_errors(hotspot.error_rate),
+                                   hotspot.baselines.random_hash, hotspot.labels, sink);
   sink.number("mean", i.mean, hotspot.load_meaning);
   sink.called("the mean " + hotspot.labels.phrase);
   if (hotspot.in_percent) sink.in_percent();
@@ -116,28 +117,86 @@ void describe_load_imbalance(const Hotspot& hotspot, MetricSink& sink) {
   describe_load_distribution(hotspot.loads, hotspot.weights, hotspot.load_meaning, sink);
 }
 
-void describe_serving_node_utilization(const MetricsInput& input, const NodeLoads& nodes,
-                                       MetricSink& sink) {
-  const ServingLoads counted = serving_node_loads(nodes, input.system, input.faults.down_at_end);
-  const std::vector<double>& busy_s = counted.busy_s;
-  const std::uint32_t per_shard = input.system.nodes_per_shard;
-  sink.object_if(per_shard > 1, "shards",
-                 "Present only if each shard is a replica set on its own nodes.",
-                 [&] { sink.integer("nodes_each", per_shard, "Nodes per shard."); });
-  sink.object_if(busy_s.size() < nodes.busy_s.size() && !busy_s.empty(), "serving_nodes",
-                 "CPU utilization without the nodes that are down at the end of the run or joined "
-                 "and still wait for their data. Of a shard on its own nodes, only the most loaded "
+std::function<std::string(std::size_t)> name_among(const std::vector<std::string>& names) {
+  return [&names](std::size_t i) { return i < names.size() ? names[i] : std::string(); };
+}
+
+/// The words that tell the demand of the nodes from the load that they have served.
+struct NodeLoadLabels {
+  HotspotLabels cpu{};
+  const char* cpu_meaning{};
+  HotspotLabels requests{};
+  const char* requests_meaning{};
+  std::string serving_title{};
+  std::string serving_mean{};
+  std::string serving_imbalance{};
+};
+
+void describe_node_cpu(const NodeHotspots& hotspots, const LoadByNode& load,
+                       const NodeLoadLabels& labels, MetricSink& sink) {
+  describe_load_imbalance({.labels = labels.cpu,
+                           .load_meaning = labels.cpu_meaning,
+                           .in_percent = true,
+                           .loads = load.cpu.loads,
+                           .weights = load.cpu.weights,
+                           .baselines = hotspots.of_cpu,
+                           .error_rate = load.error_rate,
+                           .name_of = name_among(hotspots.locations)},
+                          sink);
+  sink.number("over_capacity_s", hotspots.over_capacity_s,
+              "Node-seconds at 95% CPU utilization or more, counted in whole timeline intervals.");
+  sink.called("the saturated time in node-seconds", "", "time saturated");
+}
+
+void describe_serving_nodes_and_requests(const NodeHotspots& hotspots, const LoadByNode& load,
+                                         const NodeLoadLabels& labels, MetricSink& sink) {
+  const std::size_t count = load.serving_cpu.loads.size();
+  sink.object_if(count < load.cpu.loads.size() && count > 0, "serving_nodes",
+                 "The same without the nodes that are down at the end of the run or joined and "
+                 "still wait for their data. Of a shard on its own nodes, only the most loaded "
                  "node counts. Missing if all nodes count.",
                  [&] {
-                   const Imbalance serving = imbalance(busy_s, counted.capacity_s);
-                   sink.members_called("serving nodes");
-                   sink.integer("count", busy_s.size(), "Nodes that are counted.");
-                   sink.number("mean", serving.mean, "Their mean CPU utilization.", kFraction);
-                   sink.called("the mean CPU utilization of the serving nodes");
+                   const Imbalance serving =
+                       imbalance(load.serving_cpu.loads, load.serving_cpu.weights);
+                   sink.members_called(labels.serving_title);
+                   sink.integer("count", count, "Nodes that are counted.");
+                   sink.number("mean", serving.mean, labels.cpu_meaning);
+                   sink.called(labels.serving_mean);
+                   sink.in_percent();
                    sink.number("max_over_mean", serving.max_over_mean,
                                "Their load imbalance (max/mean).", kAtLeastOne);
-                   sink.called("the load imbalance of the serving nodes");
+                   sink.called(labels.serving_imbalance);
                  });
+  sink.object("node_requests", labels.requests_meaning, [&] {
+    describe_load_imbalance(
+        {.labels = labels.requests,
+         .load_meaning = "Requests in the measurement window, per unit of node weight.",
+         .loads = load.requests.loads,
+         .weights = load.requests.weights,
+         .baselines = hotspots.of_requests,
+         .error_rate = load.error_rate,
+         .name_of = name_among(hotspots.locations)},
+        sink);
+  });
+}
+
+void describe_served_load(const NodeHotspots& hotspots, MetricSink& sink) {
+  const NodeLoadLabels labels{
+      .cpu = {.title = "served",
+              .phrase = "CPU utilization",
+              .hottest = "the CPU utilization of the most loaded node"},
+      .cpu_meaning = "CPU utilization: busy core time / available core time.",
+      .requests = {.title = "served reqs", .phrase = "served request count"},
+      .requests_meaning = "Requests served per node, divided by node weight.",
+      .serving_title = "served by serving nodes",
+      .serving_mean = "the mean CPU utilization of the serving nodes",
+      .serving_imbalance = "the imbalance of the serving nodes' CPU utilization"};
+  sink.object("served",
+              "CPU utilization of the nodes. It stops at 100%, and so hides part of an imbalance.",
+              [&] {
+                describe_node_cpu(hotspots, hotspots.served, labels, sink);
+                describe_serving_nodes_and_requests(hotspots, hotspots.served, labels, sink);
+              });
 }
 
 void describe_peak_utilization(const MetricsInput& input, const NodeLoads& nodes,
@@ -154,7 +213,7 @@ void describe_peak_utilization(const MetricsInput& input, const NodeLoads& nodes
   sink.members_called("peak");
   sink.number("cpu", peak.utilization,
               "The highest CPU utilization of any node in a short interval; never below "
-              "hotspot.node.max, which is a mean over the measurement window.");
+              "hotspot.served.max, which is a mean over the measurement window.");
   sink.called("the peak CPU utilization", "peak CPU");
   sink.in_percent();
   sink.integer("node", peak.node.value, "The node with that utilization.");
@@ -234,12 +293,10 @@ std::string name_of_partition(const MetricsInput& input, std::size_t index) {
   return name.empty() ? "partition " + std::to_string(index) : name;
 }
 
-/// Input for the two imbalance baselines: the metrics `best` (lower bound) and `chance` (random
-/// hash).
+/// Input for the lower bound and the random-hash baseline of an imbalance.
 struct BaselineInput {
   ReplicaConstraints rules{};
   double placed{1};              ///< fraction of the load that depends on key placement
-  double failed{};               ///< see ImbalanceLowerBound::with_errors()
   bool stable_membership{true};  ///< membership was constant during the measurement window
 };
 
@@ -259,20 +316,19 @@ ReplicaConstraints replica_constraints_of(const MetricsInput& input) {
 /// of key placement, and `leader_only_load` is the load that only first replicas serve.
 BaselineInput imbalance_baseline_input(ReplicaConstraints rules, const NodeLoads& nodes,
                                        const std::vector<double>& loads, double unplaced_load,
-                                       double leader_only_load, double failed) {
+                                       double leader_only_load) {
   const double all = std::accumulate(loads.begin(), loads.end(), 0.0);
   const double placed = std::max(0.0, all - unplaced_load);
   if (placed > 0) rules.first_alone = std::min(1.0, leader_only_load / placed);
   return {.rules = std::move(rules),
           .placed = all > 0 ? placed / all : 1,
-          .failed = failed,
           .stable_membership = nodes.stable_membership};
 }
 
-BaselineInput cpu_baseline_input(const MetricsInput& input, const NodeLoads& nodes, double failed) {
+BaselineInput cpu_baseline_input(const MetricsInput& input, const NodeLoads& nodes) {
   return imbalance_baseline_input(replica_constraints_of(input), nodes, nodes.busy_s,
                                   seconds(input.system.unplaced_work),
-                                  seconds(input.system.leaders_work), failed);
+                                  seconds(input.system.leaders_work));
 }
 
 /// Load that is independent of the placement fills the gaps.
@@ -287,32 +343,73 @@ ImbalanceLowerBound lower_bound_of(const Popularity& load, BaselineInput expecte
   return {expected.placed * imbalance_lower_bound(load, weights, expected.rules), all, lightest};
 }
 
-void set_imbalance_baselines(Hotspot& hotspot, const Popularity& load, BaselineInput expected,
-                             std::span<const double> weights, const MetricsInput& input) {
-  if (load.groups.empty() || hotspot.loads.empty()) return;
+/// `hash_weights` are the shares of the keys; if empty, they are the weights of `of`.
+ImbalanceBaselines baselines_of(const WeightedLoads& of, const Popularity& load,
+                                BaselineInput expected, std::span<const double> hash_weights,
+                                const MetricsInput& input) {
+  if (load.groups.empty() || of.loads.empty()) return {};
   const std::vector<double> over =
-      hotspot.weights.empty() ? std::vector<double>(hotspot.loads.size(), 1.0) : hotspot.weights;
-  // Load that is independent of the placement is spread evenly.
-  const double placed = expected.placed;
-  if (input.chance && hotspot.loads.size() <= kMaxForRandomBaseline) {
-    const RandomHashImbalance chance = random_hash_imbalance(load, weights.empty() ? over : weights,
-                                                             expected.rules, input.seed, over);
-    hotspot.chance = placed * chance.mean + (1 - placed);
+      of.weights.empty() ? std::vector<double>(of.loads.size(), 1.0) : of.weights;
+  ImbalanceBaselines baselines;
+  if (input.chance && of.loads.size() <= kMaxForRandomBaseline) {
+    const RandomHashImbalance random = random_hash_imbalance(
+        load, hash_weights.empty() ? over : hash_weights, expected.rules, input.seed, over);
+    // Load that is independent of the placement is spread evenly.
+    baselines.random_hash = expected.placed * random.mean + (1 - expected.placed);
   }
-  const double failed = expected.failed;
-  hotspot.lower_bound = lower_bound_of(load, std::move(expected), over).with_errors(failed);
+  baselines.lower_bound = lower_bound_of(load, std::move(expected), over);
+  return baselines;
+}
+
+/// Mitigations such as caches absorb or divert requests. Node load then does not follow from key
+/// popularity, so there are no baselines.
+Popularity placed_load_of(const MetricsInput& input) {
+  return input.system.diverted ? Popularity{} : key_popularity_of(input);
+}
+
+double share_that_failed(const OperationRecord& requests) {
+  return std::fmax(ratio(requests.failed(), requests.offered), 0);
 }
 
 }  // namespace
 
-ImbalanceLowerBound cpu_imbalance_lower_bound(const MetricsInput& input, const NodeLoads& nodes) {
-  if (input.system.diverted || nodes.busy_s.empty() ||
-      serving_node_loads(nodes, input.system, input.faults.down_at_end).busy_s.size() <
-          nodes.busy_s.size())
-    return {};
-  const Popularity load = key_popularity_of(input);
-  if (load.groups.empty()) return {};
-  return lower_bound_of(load, cpu_baseline_input(input, nodes, 0), nodes.capacity_s);
+NodeHotspots node_hotspots_of(const MetricsInput& input) {
+  const NodeLoads nodes = collect_node_loads(*input.recorder, input.bandwidth);
+  const ServingLoads serving = serving_node_loads(nodes, input.system, input.faults.down_at_end);
+  const LoadByNode served{
+      .cpu = {nodes.busy_s, nodes.capacity_s},
+      .serving_cpu = {serving.busy_s, serving.capacity_s},
+      .requests = {nodes.requests, nodes.weights},
+      .error_rate = share_that_failed(merged_operation_record(*input.recorder))};
+  const Popularity load = placed_load_of(input);
+  return {.demand = served,
+          .served = served,
+          .of_cpu = baselines_of(served.cpu, load, cpu_baseline_input(input, nodes), nodes.weights,
+                                 input),
+          .of_requests = baselines_of(
+              served.requests, load,
+              imbalance_baseline_input(replica_constraints_of(input), nodes, nodes.requests,
+                                       static_cast<double>(input.system.unplaced_requests),
+                                       static_cast<double>(input.system.leaders_requests)),
+              {}, input),
+          .over_capacity_s = nodes.over_capacity_s,
+          .locations = input.node_places};
+}
+
+void describe_node_demand(const NodeHotspots& hotspots, MetricSink& sink) {
+  const NodeLoadLabels labels{
+      .cpu = {.title = "node",
+              .phrase = "node load",
+              .hottest = "the CPU demand of the most loaded node"},
+      .cpu_meaning = "Mean CPU demand: needed core time / available core time; it may exceed 1.",
+      .requests = {.title = "reqs", .phrase = "node request count"},
+      .requests_meaning = "Requests offered per node, divided by node weight.",
+      .serving_title = "serving nodes",
+      .serving_mean = "the mean CPU demand of the serving nodes",
+      .serving_imbalance = "the load imbalance of the serving nodes"};
+  sink.object("node", "CPU demand of the nodes while they were cluster members.",
+              [&] { describe_node_cpu(hotspots, hotspots.demand, labels, sink); });
+  describe_serving_nodes_and_requests(hotspots, hotspots.demand, labels, sink);
 }
 
 Popularity key_popularity_of(const MetricsInput& input) {
@@ -363,38 +460,19 @@ void describe_load_distribution(std::span<const double> loads, std::span<const d
 
 void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   const Popularity popularity = key_popularity_of(input);
-  // Mitigations such as caches absorb or divert requests. Node load then does not follow from key
-  // popularity, so there are no baselines.
-  const Popularity placed_load = input.system.diverted ? Popularity{} : popularity;
   const NodeLoads nodes = collect_node_loads(*input.recorder, input.bandwidth);
+  const BaselineInput of_busy = cpu_baseline_input(input, nodes);
   const ReplicaConstraints rules = replica_constraints_of(input);
   const OperationRecord all = merged_operation_record(*input.recorder);
-  const double failed =
-      all.offered > 0 ? static_cast<double>(all.failed()) / static_cast<double>(all.offered) : 0;
-  const auto location_of = [&](std::size_t i) {
-    return i < input.node_places.size() ? input.node_places[i] : std::string();
-  };
 
-  Hotspot busy{.labels = {.title = "node",
-                          .phrase = "node load",
-                          .hottest = "the CPU utilization of the most loaded node"},
-               .load_meaning = "CPU utilization: busy core time / available core time.",
-               .in_percent = true,
-               .loads = nodes.busy_s,
-               .weights = nodes.capacity_s,
-               .over_capacity_s = nodes.over_capacity_s,
-               .name_of = location_of};
-  const BaselineInput of_busy = cpu_baseline_input(input, nodes, failed);
-  set_imbalance_baselines(busy, placed_load, of_busy, nodes.weights, input);
-  sink.object("node", "CPU utilization of nodes while they were cluster members.", [&] {
-    describe_load_imbalance(busy, sink);
-    sink.number(
-        "over_capacity_s", busy.over_capacity_s,
-        "Node-seconds at 95% CPU utilization or more, counted in whole timeline intervals.");
-    sink.called("the saturated time in node-seconds", "", "time saturated");
-  });
-
-  describe_serving_node_utilization(input, nodes, sink);
+  const NodeHotspots of_nodes =
+      input.node_hotspots ? *input.node_hotspots : node_hotspots_of(input);
+  describe_node_demand(of_nodes, sink);
+  describe_served_load(of_nodes, sink);
+  const std::uint32_t per_shard = input.system.nodes_per_shard;
+  sink.object_if(per_shard > 1, "shards",
+                 "Present only if each shard is a replica set on its own nodes.",
+                 [&] { sink.integer("nodes_each", per_shard, "Nodes per shard."); });
   const bool spreads_replicas =
       nodes.stable_membership && rules.copies > 1 && input.system.nodes_per_shard == 1;
   describe_uneven_domains(
@@ -410,22 +488,9 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
       sink);
   describe_max_throughput(input, nodes, sink);
 
-  Hotspot requests{.labels = {.title = "reqs", .phrase = "node request count"},
-                   .load_meaning = "Requests in the measurement window, per unit of node weight.",
-                   .loads = nodes.requests,
-                   .weights = nodes.weights,
-                   .name_of = location_of};
-  set_imbalance_baselines(
-      requests, placed_load,
-      imbalance_baseline_input(rules, nodes, nodes.requests,
-                               static_cast<double>(input.system.unplaced_requests),
-                               static_cast<double>(input.system.leaders_requests), failed),
-      {}, input);
-  sink.object("node_requests", "Requests served per node, divided by node weight.",
-              [&] { describe_load_imbalance(requests, sink); });
-
   Hotspot partitions{.labels = {.title = "partition", .phrase = "partition load"},
                      .load_meaning = "Requests in the measurement window.",
+                     .error_rate = share_that_failed(all),
                      .name_of = [&](std::size_t i) { return name_of_partition(input, i); }};
   const std::span<const std::uint64_t> counted = input.system.partition_requests.empty()
                                                      ? input.recorder->requests_by_partition()
@@ -434,9 +499,9 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   // Each completed request touched its key's partition, and possibly others.
   const double asked = std::accumulate(partitions.loads.begin(), partitions.loads.end(), 0.0);
   const auto completed = static_cast<double>(all.completed());
-  set_imbalance_baselines(partitions, placed_load,
-                          {.placed = asked > completed ? completed / asked : 1, .failed = failed},
-                          {}, input);
+  partitions.baselines =
+      baselines_of({partitions.loads}, placed_load_of(input),
+                   {.placed = asked > completed ? completed / asked : 1}, {}, input);
   sink.object("partition", "Requests served per partition; shows hot partitions.",
               [&] { describe_load_imbalance(partitions, sink); });
 
@@ -446,15 +511,16 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   Hotspot storage{.labels = {.title = "storage", .phrase = "node storage"},
                   .load_meaning = "Bytes stored at the end of the run, per unit of node weight.",
                   .loads = input.system.storage_bytes,
-                  .name_of = location_of};
+                  .name_of = name_among(input.node_places)};
   for (std::size_t i = 0; i < storage.loads.size(); ++i) {
     const RecordedNode node = i < input.recorder->node_count()
                                   ? input.recorder->node(NodeId{static_cast<std::uint32_t>(i)})
                                   : RecordedNode{};
     storage.weights.push_back(node.left < input.recorder->run_end_time() ? 0 : node.weight);
   }
-  set_imbalance_baselines(storage, uniform_key_popularity(input.key_count), {.rules = rules}, {},
-                          input);
+  storage.baselines =
+      baselines_of({storage.loads, storage.weights}, uniform_key_popularity(input.key_count),
+                   {.rules = rules}, {}, input);
   sink.object("storage", "Bytes stored per node at the end of the run, divided by node weight.",
               [&] { describe_load_imbalance(storage, sink); });
 

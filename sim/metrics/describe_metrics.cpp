@@ -58,7 +58,7 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all_
   sink.number("availability",
               1 - latency_distribution_of(all_operations, input.recorder->run_end_time())
                       .never_completed_fraction(),
-              "Fraction of requests that completed or are expected to complete.", kFraction);
+              "1 minus requests.error_fraction.", kFraction);
   sink.called("the availability");
   sink.more_is_better();
   sink.object("leaders", "Leaders of replica groups, for leader-based replication.",
@@ -209,8 +209,9 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
                     "Mean number of requests in the system, from intended start to end (checked "
                     "exactly against Little's law).");
       });
-  sink.object("requests", "All operations together.",
-              [&] { describe_operation(all, recorder, sink, kAllOperations); });
+  sink.object("requests", "All operations together.", [&] {
+    describe_operation(all, rates_of_all_operations(recorder), recorder, sink, kAllOperations);
+  });
   std::vector<OperationId> operations;
   for (std::size_t i = 0; i < recorder.operation_count(); ++i) {
     operations.push_back(OperationId{static_cast<std::uint8_t>(i)});
@@ -218,7 +219,10 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
   sink.map(
       "ops", "<operation>", operations, "Request metrics per operation.",
       [&](OperationId id) { return recorder.setup().operations[id.index()]; },
-      [&](OperationId id) { describe_operation(recorder.operation(id), recorder, sink); });
+      [&](OperationId id) {
+        describe_operation(recorder.operation(id), rates_of_operation(recorder, id), recorder,
+                           sink);
+      });
   sink.object("hotspot", "Load imbalance, with its lower bound and a random-hash baseline.",
               [&] { describe_hotspots(input, sink); });
   sink.object("rebalance", "Rebalancing: data moved by membership changes in the whole run.",
@@ -264,9 +268,7 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
   sink.object("cost", "Resource cost: node-hours and read and write amplification.",
               [&] { describe_cost(input, sink); });
   sink.object("workload", "Key skew of the workload.", [&] { describe_workload(input, sink); });
-  sink.object("timeline",
-              "Time series of the whole run, including the warm-up, with one entry per interval.",
-              [&] { describe_timeline(recorder, sink); });
+  describe_timeline(recorder, sink);
   sink.object("heatmap", "Requests by key range and time, including the warm-up.",
               [&] { describe_heatmap(recorder.heatmap(), sink); });
   sink.object("locks", "Row locks (/cluster/node/contention); the means are null without them.",

@@ -2,7 +2,6 @@
 
 #include <span>
 
-#include "sim/metrics/imbalance_lower_bound.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/node_loads.h"
@@ -28,9 +27,16 @@ inline constexpr OperationLabels kAllOperations{
 /// The latency distribution of a run that ended at `end`. Failed requests count as infinite, and
 /// in-flight requests as censored.
 KaplanMeier latency_distribution_of(const OperationRecord& record, Time end);
+/// Rates in the unit of the stated one, in which a batched write counts once for each record.
+struct OperationRates {
+  double offered_per_s{};
+  double completed_per_s{};  ///< successes in the measurement window, whenever they started
+};
+OperationRates rates_of_operation(const Recorder& run, OperationId operation);
+OperationRates rates_of_all_operations(const Recorder& run);
 /// Describes the metrics of one operation of `run`, or of all of them together.
-void describe_operation(const OperationRecord& record, const Recorder& run, MetricSink& sink,
-                        const OperationLabels& labels = {});
+void describe_operation(const OperationRecord& record, OperationRates rates, const Recorder& run,
+                        MetricSink& sink, const OperationLabels& labels = {});
 void describe_clients(const MetricsInput& input, const OperationRecord& all_operations,
                       MetricSink& sink);
 void describe_hotspots(const MetricsInput& input, MetricSink& sink);
@@ -53,6 +59,7 @@ void describe_row_locks(const ContentionInput& input, MetricSink& sink);
 void describe_mitigations(const MetricsInput& input, MetricSink& sink);
 void describe_capacity(const MetricsInput& input, MetricSink& sink);
 void describe_unreached_settings(const MetricsInput& input, MetricSink& sink);
+/// Emits the object `timeline`.
 void describe_timeline(const Recorder& recorder, MetricSink& sink);
 void describe_heatmap(const Heatmap& heatmap, MetricSink& sink);
 
@@ -65,8 +72,6 @@ double measured_sending_duration_s(const Recorder& recorder);
 double sustained_capacity_utilization(const MetricsInput& input);
 /// The highest ratio of a key's request rate to its limit; NaN without such a limit.
 double key_rate_utilization(const MetricsInput& input);
-/// Unknown unless all nodes serve, and key popularity determines their load.
-ImbalanceLowerBound cpu_imbalance_lower_bound(const MetricsInput& input, const NodeLoads& nodes);
 /// The workload's expected key popularity or, if that is unknown, the popularity measured by the
 /// heavy-hitter sketch.
 Popularity key_popularity_of(const MetricsInput& input);

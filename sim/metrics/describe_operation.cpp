@@ -66,21 +66,13 @@ void describe_latency_breakdown(const PartsByLatency& parts, double latency_quan
   sink.number("lock", m[6] * 1e-3, "Waiting for row locks, plus /cluster/node/lock_hold.");
 }
 
-void describe_latency(const OperationRecord& operation_record, Time end,
+void describe_latency(const OperationRecord& operation_record, const KaplanMeier& times,
                       const OperationLabels& labels, MetricSink& sink) {
   sink.members_called(labels.title);
-  const KaplanMeier times = latency_distribution_of(operation_record, end);
   describe_duration_distribution(times, true,
                                  {.phrase = fmt::format("the {{}} latency of {}", labels.all),
                                   .title = fmt::format("{} {{}}", labels.title)},
                                  sink);
-  sink.number("never_fraction", times.never_completed_fraction(),
-              "Fraction of requests that failed or never completed; percentiles that fall among "
-              "them are infinite.",
-              kFraction);
-  sink.called(fmt::format("the share of {} that never completed", labels.all),
-              fmt::format("{} never", labels.title));
-  if (labels.all == kAllOperations.all) sink.mark_as_harm({HarmKind::failed_requests, "errors"});
   sink.object("completed", "Latency of completed requests only.", [&] {
     describe_duration_distribution(
         KaplanMeier{operation_record.latency, {}}, false,
@@ -99,15 +91,30 @@ void describe_latency(const OperationRecord& operation_record, Time end,
 
 }  // namespace
 
-void describe_operation(const OperationRecord& operation_record, const Recorder& run,
-                        MetricSink& sink, const OperationLabels& labels) {
+OperationRates rates_of_operation(const Recorder& run, OperationId operation) {
+  const OperationRecord& record = run.operation(operation);
+  const std::vector<std::uint32_t>& batches = run.setup().records_per_request;
+  const std::uint64_t records = batches.empty() ? 1 : batches[operation.index()];
+  const double sending_s = measured_sending_duration_s(run);
+  return {ratio(records * record.offered, sending_s),
+          ratio(records * (record.completed() + record.completed_from_warmup), sending_s)};
+}
+
+OperationRates rates_of_all_operations(const Recorder& run) {
+  OperationRates all;
+  for (std::size_t i = 0; i < run.operation_count(); ++i) {
+    const OperationRates own = rates_of_operation(run, OperationId{static_cast<std::uint8_t>(i)});
+    all.offered_per_s += own.offered_per_s;
+    all.completed_per_s += own.completed_per_s;
+  }
+  return all;
+}
+
+void describe_operation(const OperationRecord& operation_record, OperationRates rates,
+                        const Recorder& run, MetricSink& sink, const OperationLabels& labels) {
   const std::string title{labels.title};
   const std::string of = fmt::format(" of {}", labels.all);
   sink.members_called(title);
-  const double sending = measured_sending_duration_s(run);
-  const auto per_s = [&](std::uint64_t n) {
-    return sending > 0 ? static_cast<double>(n) / sending : kUnknown;
-  };
   const auto mean = [](std::uint64_t sum, std::uint64_t n) {
     return n == 0 ? kUnknown : static_cast<double>(sum) / static_cast<double>(n);
   };
@@ -144,25 +151,29 @@ void describe_operation(const OperationRecord& operation_record, const Recorder&
   });
   sink.integer("in_flight", operation_record.in_flight(),
                "Offered requests still in flight at the end of the run.");
-  sink.number("offered_per_s", per_s(operation_record.offered), "Offered load in requests/s.");
+  const KaplanMeier times = latency_distribution_of(operation_record, run.run_end_time());
+  sink.number("error_fraction", times.never_completed_fraction(),
+              "Fraction of requests that failed or never completed; percentiles that fall among "
+              "them are infinite.",
+              kFraction);
+  sink.called(fmt::format("the share of {} that never completed", labels.all), title + " errors");
+  if (labels.all == kAllOperations.all) sink.mark_as_harm({HarmKind::failed_requests, "errors"});
+  sink.number("offered_per_s", rates.offered_per_s,
+              "Offered load in the unit of the stated rate: a write of write_batch records counts "
+              "that many times.");
   sink.called("", title + " offered/s");
   sink.more_is_better();
-  const std::uint64_t successes =
-      operation_record.completed() + operation_record.completed_from_warmup;
-  const std::uint64_t failures = operation_record.failed() + operation_record.failed_from_warmup;
-  sink.number("throughput_per_s", per_s(successes + failures),
-              "Requests/s that finished in the measurement window, whenever they started, "
-              "including failures.");
+  sink.number("throughput_per_s", rates.completed_per_s,
+              "Successes in the measurement window, whenever they started, in the same unit.");
   sink.called("the throughput" + of, title + " throughput/s");
   sink.more_is_better();
-  sink.number("goodput_per_s", per_s(successes),
-              "Requests/s that succeeded in the measurement window, whenever they started.");
+  sink.number("goodput_per_s", rates.completed_per_s, "The same as throughput_per_s.");
   sink.called("the goodput" + of, title + " goodput/s");
   sink.more_is_better();
   sink.object("latency_us",
               "Latency from the intended start to the response. Failed requests count as infinite, "
               "and requests in flight at the end of the run as longer than their age (censored).",
-              [&] { describe_latency(operation_record, run.run_end_time(), labels, sink); });
+              [&] { describe_latency(operation_record, times, labels, sink); });
   sink.object("service_time_us",
               "Response time of the last attempt of completed requests. This is what a closed-loop "
               "client would report.",
@@ -209,7 +220,6 @@ OperationRecord merged_operation_record(const Recorder& recorder) {
     all.parts.merge(r.parts);
     all.open.merge(r.open);
     all.completed_from_warmup += r.completed_from_warmup;
-    all.failed_from_warmup += r.failed_from_warmup;
   }
   return all;
 }

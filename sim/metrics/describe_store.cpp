@@ -61,11 +61,12 @@ std::uint64_t unsigned_byte_count(Bytes b) { return static_cast<std::uint64_t>(b
 
 /// Describes the fields shared by each listed rebalance operation and by the total.
 void describe_rebalance_data_movement(const RebalanceOperation& rebalance, MetricSink& sink) {
-  sink.number("keys_moved", rebalance.keys, "Key replicas that moved to another node.");
+  sink.number("planned_replicas", rebalance.keys, "Key replicas planned to move to another node.");
   sink.integer("planned_bytes", unsigned_byte_count(rebalance.bytes_planned),
                "Bytes planned to move.");
-  sink.integer("moved_bytes", unsigned_byte_count(rebalance.bytes_moved), "Bytes moved.");
-  sink.called("the bytes moved", "", "bytes moved");
+  sink.integer("sent_bytes", unsigned_byte_count(rebalance.bytes_moved),
+               "The part of planned_bytes that was sent by the end of the run.");
+  sink.called("the bytes sent", "", "bytes sent");
   sink.integer("chunks", rebalance.chunks, "Chunks transferred.");
   sink.integer("retries", rebalance.retries, "Chunks resent after a crash.");
   sink.integer("most_at_once", rebalance.most_at_once,
@@ -104,17 +105,15 @@ RebalanceOperation sum_of_rebalances(const std::vector<RebalanceOperation>& oper
   return sum;
 }
 
-double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time now) {
-  Duration all{};
-  Duration longest{};  // max duration of a finished rebalance operation
-  Duration oldest{};   // max age of an unfinished rebalance operation
-  for (const RebalanceOperation& o : operations) {
-    const Duration lasted = (o.finished ? o.end : now) - o.start;
-    Duration& max_duration = o.finished ? longest : oldest;
-    max_duration = std::max(max_duration, lasted);
-    all += lasted;
-  }
-  return oldest > longest ? kInfinite : seconds(all);
+double rebalance_duration_s(const RebalanceOperation& operation, Time run_end) {
+  return operation.finished ? seconds(operation.end - operation.start)
+                            : whole_move_time_s(operation, run_end);
+}
+
+double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time run_end) {
+  double all_s = 0;
+  for (const RebalanceOperation& o : operations) all_s += rebalance_duration_s(o, run_end);
+  return all_s;
 }
 
 std::vector<MoveReason> largest_migration_flows(std::vector<MoveReason> reasons) {
@@ -310,8 +309,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
               "Lower bound on keys_moved_over_all for any placement under the same changes.");
   describe_rebalance_data_movement(all, sink);
   sink.number("duration_s", total_rebalance_s(done, recorder.run_end_time()),
-              "Total duration of all rebalance operations; infinite if an unfinished one has "
-              "already lasted longer than every finished one.",
+              "Total duration of all rebalance operations; an estimate if some are unfinished.",
               kLatency);
   sink.called("the total rebalancing time", "duration", "rebalancing time");
   sink.integer("count", done.size(), "Number of rebalance operations.");
@@ -345,8 +343,10 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
         sink.text("cause", o.cause, "The change that triggered the operation.");
         sink.text("planner", o.planner, "The planner that chose the moves.");
         sink.number("start_s", seconds(o.start - kStart), "Start time.");
-        sink.number("duration_s", o.finished ? seconds(o.end - o.start) : kInfinite,
-                    "Duration; infinite if unfinished at the end of the run.", kLatency);
+        sink.number("duration_s", rebalance_duration_s(o, recorder.run_end_time()),
+                    "Duration, estimated if it is unfinished; infinite if it waits for a node that "
+                    "is down, or never catches up with new writes.",
+                    kLatency);
         sink.called("the rebalancing time", "duration");
         sink.flag("finished", o.finished,
                   "Whether the operation finished before the end of the run.");

@@ -88,7 +88,7 @@ double estimate_max_throughput(const MetricsInput& input, const NodeLoads& nodes
   const auto refused = static_cast<double>(std::max(all.failed(), input.system.capacity.throttled));
   const bool known = input.steady && input.has_rate && bottleneck >= kMinUtilization &&
                      resource <= kMaxUtilization && refused <= kMaxErrorRate * offered;
-  return known ? offered / seconds(recorder.measurement_duration()) / bottleneck : kUnknown;
+  return known ? rates_of_all_operations(recorder).offered_per_s / bottleneck : kUnknown;
 }
 
 }  // namespace
@@ -128,14 +128,14 @@ void describe_max_throughput(const MetricsInput& input, const NodeLoads& nodes, 
                    sink.in_percent();
                  });
   sink.number(
-      "carried_per_s", estimate_max_throughput(input, nodes),
-      "Max throughput: the saturation point, in requests/s. Extrapolated from the "
+      "max_throughput_per_s", estimate_max_throughput(input, nodes),
+      "Max throughput: the saturation point, in ops/s. Extrapolated from the "
       "utilization of the bottleneck: a node, core, row lock, network interface, disk, "
       "consumer, a fixed number of routers, caches, provisioned capacity or a rate limit per key. "
       "Null if that utilization is below 20%, hardware is above 80%, more than 0.1% of "
       "requests failed or were throttled, the config has events, faults, a planner or "
       "bursts of background writes, or clients are closed-loop.");
-  sink.called("the max throughput", "carries", "max throughput");
+  sink.called("the max throughput", "max throughput");
   sink.more_is_better();
 }
 
@@ -181,11 +181,10 @@ void describe_routers(const MetricsInput& input, MetricSink& sink) {
               "Mean CPU utilization of the routers. Null unless /cluster/routers/count is set.",
               kFraction);
   sink.called("the CPU utilization of the routers", "router CPU");
-  const double offered_per_s = ratio(merged_operation_record(*input.recorder).offered,
-                                     seconds(input.recorder->measurement_duration()));
+  const double offered_per_s = rates_of_all_operations(*input.recorder).offered_per_s;
   sink.number("cores_at_max_throughput",
               cores * estimate_max_throughput(input, nodes) / offered_per_s,
-              "Busy cores at hotspot.carried_per_s; null if that is.");
+              "Busy cores at hotspot.max_throughput_per_s; null if that is.");
   sink.called("the number of busy router cores at max throughput", "router cores at max");
 }
 

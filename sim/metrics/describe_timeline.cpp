@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <optional>
 #include <string>
 
 #include "sim/metrics/describe_metrics.h"
@@ -7,49 +8,38 @@
 namespace shardsim {
 namespace {
 
-/// Describes the timeline, summed over the operations with indices in [first_operation,
-/// end_operation).
-void describe_timeline_columns(const Timeline& timeline, std::size_t first_operation,
-                               std::size_t end_operation, MetricSink& sink) {
+/// Describes the requests of one operation, or else of all.
+void describe_timeline_columns(const Timeline& timeline, std::optional<OperationId> operation,
+                               MetricSink& sink) {
   std::vector<std::uint64_t> offered;
   std::vector<std::uint64_t> completed;
   std::vector<std::uint64_t> failed;
+  std::vector<std::uint64_t> unfinished;
   std::vector<std::uint64_t> in_flight;
   std::vector<double> p50;
   std::vector<double> p99;
   std::uint64_t present = 0;
   for (std::size_t row = 0; row < timeline.interval_count(); ++row) {
-    Timeline::Cell sum;
-    for (std::size_t o = first_operation; o < end_operation; ++o) {
-      const Timeline::Cell& c = timeline.at(row, OperationId{static_cast<std::uint8_t>(o)});
-      sum.offered += c.offered;
-      sum.completed += c.completed;
-      sum.failed += c.failed;
-    }
-    present += sum.offered - sum.completed - sum.failed;
+    const Timeline::Cell sum = timeline.sum_at(row, operation);
+    present += sum.offered - sum.ended;
     offered.push_back(sum.offered);
     completed.push_back(sum.completed);
     failed.push_back(sum.failed);
+    unfinished.push_back(sum.unfinished());
     in_flight.push_back(present);
-    const auto percentile = [&](double q) {
-      return end_operation - first_operation == 1
-                 ? timeline.percentile(row, row + 1,
-                                       OperationId{static_cast<std::uint8_t>(first_operation)}, q)
-                 : timeline.percentile(row, row + 1, q);
-    };
-    p50.push_back(microseconds(percentile(0.5)));
-    p99.push_back(microseconds(percentile(0.99)));
+    p50.push_back(timeline.settled_percentile_us(row, operation, 0.5));
+    p99.push_back(timeline.settled_percentile_us(row, operation, 0.99));
   }
   sink.integers("offered", offered, "Requests with an intended start in the interval.");
-  sink.integers("completed", completed, "Requests that completed in the interval.");
-  sink.integers("failed", failed, "Requests that failed in the interval.");
-  sink.integers("in_flight", in_flight, "Requests in flight at the end of the interval.");
+  sink.integers("completed", completed, "Those that have succeeded, in any interval.");
+  sink.integers("failed", failed, "Those that have failed.");
+  sink.integers("unfinished", unfinished, "Those that had not ended when the simulation stopped.");
+  sink.integers("in_flight", in_flight, "All requests in flight at the end of the interval.");
   sink.numbers("p50_us", p50,
-               "Median latency of requests that ended in the interval (at most 6% error). Failed "
-               "requests count as infinite, as do those that started in the interval and were "
-               "stuck until the end of the run.",
+               "Median latency of the offered requests (at most 6% error). Failed requests count "
+               "as infinite. Null if it depends on unfinished requests.",
                kLatency);
-  sink.numbers("p99_us", p99, "p99 latency of requests that ended in the interval.", kLatency);
+  sink.numbers("p99_us", p99, "Their p99 latency.", kLatency);
 }
 
 void describe_cache_timeline(const Timeline& timeline, MetricSink& sink) {
@@ -65,9 +55,7 @@ void describe_cache_timeline(const Timeline& timeline, MetricSink& sink) {
   });
 }
 
-}  // namespace
-
-void describe_timeline(const Recorder& recorder, MetricSink& sink) {
+void describe_timeline_members(const Recorder& recorder, MetricSink& sink) {
   const Timeline& t = recorder.timeline();
   sink.number("interval_s", seconds(t.interval_duration()),
               "Length of an interval; it doubles when a run would have more than 400.");
@@ -75,18 +63,16 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   std::vector<double> largest;
   std::vector<double> mean;
   std::vector<std::uint64_t> moved;
-  std::vector<std::uint64_t> by_start;
   std::vector<std::uint64_t> by_cause;
   for (std::size_t row = 0; row < t.interval_count(); ++row) {
     start_s.push_back(seconds(t.interval_duration()) * static_cast<double>(row));
     largest.push_back(t.max_node_utilization(row).value_or(kUnknown));
     mean.push_back(t.mean_node_utilization(row).value_or(kUnknown));
     moved.push_back(static_cast<std::uint64_t>(t.moved_data(row).count));
-    by_start.push_back(t.failure_origins(row).by_start);
-    by_cause.push_back(t.failure_origins(row).by_cause);
+    by_cause.push_back(t.failed_by_cause(row));
   }
   sink.numbers("start_s", start_s, "Start time of each interval.");
-  describe_timeline_columns(t, 0, t.operation_count(), sink);
+  describe_timeline_columns(t, std::nullopt, sink);
   sink.numbers("max_utilisation", largest,
                "Maximum CPU utilization of any node; for merged intervals, the maximum over the "
                "original ones.",
@@ -99,13 +85,22 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   sink.map(
       "ops", "<operation>", operations, "The request time series per operation.",
       [&](std::size_t i) { return recorder.setup().operations[i]; },
-      [&](std::size_t i) { describe_timeline_columns(t, i, i + 1, sink); });
-  sink.integers("failed_by_start", by_start,
-                "Failed requests with an intended start in the interval.");
+      [&](std::size_t i) {
+        describe_timeline_columns(t, OperationId{static_cast<std::uint8_t>(i)}, sink);
+      });
   sink.integers("failed_by_cause", by_cause,
                 "Failed requests that are blamed on a fault that began in the interval. Those "
                 "without such a fault count at their intended start.");
   describe_cache_timeline(t, sink);
+}
+
+}  // namespace
+
+void describe_timeline(const Recorder& recorder, MetricSink& sink) {
+  sink.object("timeline",
+              "Time series of the whole run, including the warm-up, with one entry per interval. A "
+              "request counts in the interval in which it starts.",
+              [&] { describe_timeline_members(recorder, sink); });
 }
 
 void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {

@@ -266,7 +266,7 @@ double Goal::allowed_error_rate() const {
 
 bool Goal::has_own_error_bound(std::string_view operation) const {
   const std::string metric =
-      fmt::format("/metrics/ops/{}/latency_us/never_fraction", escape_pointer_segment(operation));
+      fmt::format("/metrics/ops/{}/error_fraction", escape_pointer_segment(operation));
   return std::ranges::contains(slo, metric, &MeasuredBound::metric);
 }
 

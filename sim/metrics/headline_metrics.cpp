@@ -17,12 +17,12 @@ std::string resolve_metric_pointer(std::string_view metric_name) {
   }
   if (constexpr std::string_view kErrors = " errors"; metric_name.ends_with(kErrors)) {
     metric_name.remove_suffix(kErrors.size());
-    return metric_pointer(fmt::format("ops.{}.latency_us.never_fraction", metric_name));
+    return metric_pointer(fmt::format("ops.{}.error_fraction", metric_name));
   }
   if (constexpr std::string_view kErrors = ".errors";
       metric_name.starts_with("ops.") && metric_name.ends_with(kErrors)) {
     metric_name.remove_suffix(kErrors.size());
-    return metric_pointer(fmt::format("{}.latency_us.never_fraction", metric_name));
+    return metric_pointer(fmt::format("{}.error_fraction", metric_name));
   }
   // Tables and SLOs label an operation's latency "get p99".
   const std::size_t space = metric_name.find(" p");
@@ -41,16 +41,10 @@ void add_implied_headline_metrics(Numbers& numbers) {
     if (const auto found = numbers.find(from); found != numbers.end())
       numbers.try_emplace(to, found->second);
   };
-  copy("/metrics/hotspot/node/mean", kMeanUtilization);
+  copy("/metrics/hotspot/node/mean", kMeanCpu);
   copy(kImbalanceOfAllNodes, kImbalance);
-  // A summary lists the demand only where it differs from the utilization.
-  copy(kImbalance, kDemandImbalance);
-  // Results of earlier releases have these only for the served load.
-  copy(kMeanUtilization, kServingCpuDemand);
-  copy("/metrics/hotspot/node/hottest/0/id", kBusiestNode);
-  if (!numbers.contains(kServingNodes)) copy("/metrics/hotspot/node/best", kImbalanceLowerBound);
-  if (const auto cpu = numbers.find(kMaxUtilization);
-      cpu != numbers.end() && cpu->second > kSaturated)
+  copy(kMeanCpu, kServingCpuDemand);
+  if (const auto cpu = numbers.find(kMaxCpu); cpu != numbers.end() && cpu->second > kSaturated)
     numbers.try_emplace(kDemandIsCapped, 1);
   copy(kCacheUtilization, kMaxCacheUtilization);
 }

@@ -10,17 +10,18 @@
 namespace shardsim {
 
 // The headline metrics, as JSON pointers into a result.
-inline constexpr const char* kMaxThroughput = "/metrics/hotspot/carried_per_s";
+inline constexpr const char* kMaxThroughput = "/metrics/hotspot/max_throughput_per_s";
 inline constexpr const char* kGoodput = "/metrics/requests/goodput_per_s";
 inline constexpr const char* kOfferedRate = "/metrics/requests/offered_per_s";
 inline constexpr const char* kOfferedRequests = "/metrics/requests/offered";
 inline constexpr const char* kP99 = "/metrics/requests/latency_us/p99";
 /// The share of requests that failed or never got a reply.
-inline constexpr const char* kErrorRate = "/metrics/requests/latency_us/never_fraction";
+inline constexpr const char* kErrorRate = "/metrics/requests/error_fraction";
 /// The same in a challenge's window, after its open requests have ended.
 inline constexpr const char* kChallengeErrors = "/metrics/challenge/error_fraction";
 inline constexpr const char* kChallengeMoved = "/metrics/challenge/moved_over_all";
-inline constexpr const char* kMaxUtilization = "/metrics/hotspot/node/max";
+/// The mean demand of the most loaded node; it may exceed 1.
+inline constexpr const char* kMaxCpu = "/metrics/hotspot/node/max";
 inline constexpr const char* kPeakUtilization = "/metrics/hotspot/peak/cpu";
 inline constexpr const char* kMaxConsumerUtilization = "/metrics/hotspot/consumer_max";
 inline constexpr const char* kMaxCoreUtilization = "/metrics/hotspot/core_max";
@@ -52,7 +53,7 @@ inline constexpr const char* kNodesPerShard = "/metrics/hotspot/shards/nodes_eac
 /// Mean CPU and imbalance exclude dead and empty nodes, and all but the most loaded node of a
 /// dedicated replica set. A result has them only if it has such nodes; otherwise MetricValues
 /// copies them from `hotspot.node`.
-inline constexpr const char* kMeanUtilization = "/metrics/hotspot/serving_nodes/mean";
+inline constexpr const char* kMeanCpu = "/metrics/hotspot/serving_nodes/mean";
 inline constexpr const char* kImbalance = "/metrics/hotspot/serving_nodes/max_over_mean";
 inline constexpr const char* kServingNodes = "/metrics/hotspot/serving_nodes/count";
 inline constexpr const char* kImbalanceOfAllNodes = "/metrics/hotspot/node/max_over_mean";
@@ -61,12 +62,12 @@ inline constexpr std::string_view kDemandMetrics = "/metrics/demand/";
 inline bool is_demand_metric(std::string_view metric) { return metric.starts_with(kDemandMetrics); }
 inline constexpr const char* kPeakDemand = "/metrics/demand/peak";
 inline constexpr const char* kMeanCpuDemand = "/metrics/demand/resources/cpu/mean";
-/// The imbalance that users see. It equals kImbalance unless the run is overloaded.
-inline constexpr const char* kDemandImbalance = "/metrics/demand/max_over_mean";
-inline constexpr const char* kImbalanceLowerBound = "/metrics/demand/lower_bound";
-/// The mean to which kDemandImbalance refers.
+inline constexpr const char* kDemandImbalance = "/metrics/demand/max_over_mean";  ///< = kImbalance
+/// That of kImbalanceOfAllNodes.
+inline constexpr const char* kImbalanceLowerBound = "/metrics/hotspot/node/lower_bound";
+/// kMeanCpu at the peak of a rate that varies.
 inline constexpr const char* kServingCpuDemand = "/metrics/demand/mean_cpu_fraction";
-inline constexpr const char* kBusiestNode = "/metrics/demand/busiest_node";
+inline constexpr const char* kBusiestNode = "/metrics/hotspot/node/hottest/0/id";
 /// 1 if saturation caps the demand and its imbalance.
 inline constexpr const char* kDemandIsCapped = "/metrics/demand/is_lower_bound";
 inline constexpr const char* kDemandIsUpperBound = "/metrics/demand/is_upper_bound";
@@ -81,15 +82,15 @@ inline constexpr auto kHeadlineLabels =
         {kGoodput, "throughput"},
         {kP99, "p99"},
         {kErrorRate, "errors"},
-        {kMaxUtilization, "max CPU"},
+        {kMaxCpu, "max CPU"},
         {kPeakUtilization, "peak CPU"},
-        {kMeanUtilization, "mean CPU"},
+        {kMeanCpu, "mean CPU"},
         {"/metrics/hotspot/node/mean", "mean CPU"},
         {kPeakDemand, "demand"},
-        {kDemandImbalance, "imbalance"},
         {kImbalance, "imbalance"},
         {kImbalanceOfAllNodes, "imbalance"},
-        {"/metrics/hotspot/node/best", "lower bound"},
+        {kDemandImbalance, "imbalance"},
+        {kImbalanceLowerBound, "lower bound"},
         {kMaxConsumerUtilization, "max consumer utilization"},
         {kDataMoved, "data moved"},
         {kStaleReads, "stale reads"},

@@ -178,7 +178,7 @@ Numbers numeric_metrics_by_pointer(const Json& all, std::span<const std::string>
   collect_numeric_metrics(all, "/metrics", numbers);
   for (const std::string& pointer : extra_pointers) {
     if (pointer == kFailedShare) {
-      const auto never = numbers.find("/metrics/requests/latency_us/never_fraction");
+      const auto never = numbers.find("/metrics/requests/error_fraction");
       if (never != numbers.end()) numbers[pointer] = never->second;
     }
     if (numbers.contains(pointer) || !pointer.starts_with("/metrics/")) continue;

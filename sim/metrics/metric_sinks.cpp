@@ -35,6 +35,27 @@ std::string format_json_number(double value) {
   return std::isinf(value) ? '"' + text + '"' : text;
 }
 
+/// Where the text of a JsonSink has a member: from the line break before its key to its value.
+struct WrittenKey {
+  std::size_t begin{};
+  std::size_t end{};
+  std::string indent{"\n"};
+};
+
+WrittenKey find_written_key(std::string_view json, std::string_view metric) {
+  WrittenKey found;
+  for (const std::string& segment :
+       split_at_each(metric.substr(std::string_view{"/metrics/"}.size()), '/')) {
+    found.indent += "  ";
+    const std::string key =
+        found.indent + json_string_text(unescape_pointer_segment(segment)) + ": ";
+    found.begin = json.find(key, found.end);
+    SHARDSIM_CHECK(found.begin != std::string::npos, "only a written metric is replaced");
+    found.end = found.begin + key.size();
+  }
+  return found;
+}
+
 // Formats a table cell. Integers keep all their digits.
 std::string cell_text(double v) {
   if (std::isfinite(v) && v == std::floor(v) && std::abs(v) < 1e15) {
@@ -100,17 +121,22 @@ void JsonSink::number(std::string_view metric_name, double value, std::string_vi
 }
 
 void JsonSink::replace_number(std::string_view metric, double value) {
-  std::size_t at = 0;
-  std::string indent = "\n";
-  for (const std::string& segment :
-       split_at_each(metric.substr(std::string_view{"/metrics/"}.size()), '/')) {
-    indent += "  ";
-    const std::string key = indent + json_string_text(unescape_pointer_segment(segment)) + ": ";
-    at = text_.find(key, at);
-    SHARDSIM_CHECK(at != std::string::npos, "only a written metric is replaced");
-    at += key.size();
-  }
+  const std::size_t at = find_written_key(text_, metric).end;
   text_.replace(at, text_.find_first_of(",\n", at) - at, format_json_number(value));
+}
+
+void replace_metrics(std::string& json, std::string_view first, std::string_view end,
+                     const std::function<void(MetricSink&)>& describe) {
+  const WrittenKey from = find_written_key(json, first);
+  const std::size_t to = json.find("," + from.indent + json_string_text(end) + ": ", from.end);
+  SHARDSIM_CHECK(to != std::string::npos, "a member follows the replaced ones");
+  JsonSink sink;
+  describe(sink);
+  const std::vector<std::string> lines = split_at_each(sink.take(), '\n');
+  std::string members;
+  for (std::size_t i = 1; i + 1 < lines.size(); ++i)  // without the braces, and their indent
+    members += from.indent + lines[i].substr(2);
+  json.replace(from.begin, to - from.begin, members);
 }
 
 void JsonSink::text(std::string_view metric_name, std::string_view value,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,6 +52,11 @@ class JsonSink final : public MetricSink {
   std::vector<Level> levels_;
 };
 
+/// Replaces adjacent members of an object in the text of a JsonSink: that at the pointer `first`,
+/// and all others before the one called `end`. `describe` emits the new ones.
+void replace_metrics(std::string& json, std::string_view first, std::string_view end,
+                     const std::function<void(MetricSink&)>& describe);
+
 /// Collects the names of metrics, with their units, descriptions and labels.
 class NamesSink final : public MetricSink {
  public:
@@ -63,7 +69,7 @@ class NamesSink final : public MetricSink {
   void number(std::string_view metric_name, double /*value*/, std::string_view description,
               Range<double> range) override {
     // sampled or estimated counts, which may be fractional
-    const bool keys = metric_name == "keys" || metric_name == "keys_moved";
+    const bool keys = metric_name == "keys" || metric_name == "planned_replicas";
     add_metric_name(metric_name, keys ? "count" : "ratio", description, range);
   }
   void text(std::string_view metric_name, std::string_view /*value*/,

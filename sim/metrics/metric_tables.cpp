@@ -33,27 +33,15 @@ OperationId operation_id_from_index(std::size_t i) {
   return OperationId{static_cast<std::uint8_t>(i)};
 }
 
-void move_column_to_end(CsvTable& table, std::string_view name) {
-  const auto index = std::ranges::find(table.columns, name) - table.columns.begin();
-  const auto rotate = [index](std::vector<std::string>& cells) {
-    if (index < std::ssize(cells))
-      std::ranges::rotate(cells.begin() + index, cells.begin() + index + 1, cells.end());
-  };
-  rotate(table.columns);
-  std::ranges::for_each(table.rows, rotate);
-}
-
 CsvTable operations_csv(const Recorder& recorder) {
   CsvTable table{.name = "operations"};
   for (std::size_t i = 0; i < recorder.operation_count(); ++i) {
     add_row_of_metrics(table, [&](MetricSink& sink) {
       sink.text("operation", recorder.setup().operations[i], "");
-      describe_operation(recorder.operation(operation_id_from_index(i)), recorder, sink);
+      const OperationId id = operation_id_from_index(i);
+      describe_operation(recorder.operation(id), rates_of_operation(recorder, id), recorder, sink);
     });
   }
-  // Released columns keep their positions.
-  move_column_to_end(table, "latency_parts_us_all_lock");
-  move_column_to_end(table, "latency_parts_us_slowest_1_percent_lock");
   return table;
 }
 
@@ -89,33 +77,6 @@ CsvTable nodes_csv(const MetricsInput& input) {
   return table;
 }
 
-// The timeline as a table, with a row for each interval and operation.
-CsvTable timeline_csv(const Recorder& recorder) {
-  CsvTable table{.name = "timeline"};
-  const Timeline& t = recorder.timeline();
-  const auto share = [](std::optional<double> u) { return u ? number_text(*u) : std::string(); };
-  for (std::size_t row = 0; row < t.interval_count(); ++row) {
-    for (std::size_t o = 0; o < t.operation_count(); ++o) {
-      const Timeline::Cell& c = t.at(row, operation_id_from_index(o));
-      add_row_of_metrics(table, [&](MetricSink& sink) {
-        sink.number("start_s", seconds(t.interval_duration()) * static_cast<double>(row), "");
-        sink.text("operation", recorder.setup().operations[o], "");
-        sink.integer("offered", c.offered, "");
-        sink.integer("completed", c.completed, "");
-        sink.integer("failed", c.failed, "");
-        sink.number("p50_us",
-                    microseconds(t.percentile(row, row + 1, operation_id_from_index(o), 0.5)), "");
-        sink.number("p99_us",
-                    microseconds(t.percentile(row, row + 1, operation_id_from_index(o), 0.99)), "");
-        sink.text("max_utilisation", share(t.max_node_utilization(row)), "");
-        sink.text("mean_utilisation", share(t.mean_node_utilization(row)), "");
-        sink.text("hit_ratio", share(t.hit_ratio(row)), "");
-      });
-    }
-  }
-  return table;
-}
-
 CsvTable histogram_csv(const Recorder& recorder) {
   CsvTable table{.name = "histogram"};
   const auto add = [&](const std::string& name, const Histogram::Bucket& b) {
@@ -147,8 +108,8 @@ CsvTable rebalances_csv(const MetricsInput& input) {
       sink.flag("finished", o.finished, "");
       sink.number("keys_moved_fraction", o.keys_moved_fraction, "");
       sink.number("least_fraction", o.least_fraction, "");
-      sink.number("keys_moved", o.keys, "");
-      sink.integer("moved_bytes", static_cast<std::uint64_t>(o.bytes_moved.count), "");
+      sink.number("planned_replicas", o.keys, "");
+      sink.integer("sent_bytes", static_cast<std::uint64_t>(o.bytes_moved.count), "");
       sink.integer("chunks", o.chunks, "");
       sink.integer("retries", o.retries, "");
     });
@@ -166,6 +127,31 @@ std::string CsvTable::csv() const {
   append_csv_row_text(text, columns);
   for (const std::vector<std::string>& row : rows) append_csv_row_text(text, row);
   return text;
+}
+
+CsvTable timeline_csv(const Recorder& recorder) {
+  CsvTable table{.name = "timeline"};
+  const Timeline& t = recorder.timeline();
+  const auto share = [](std::optional<double> u) { return u ? number_text(*u) : std::string(); };
+  for (std::size_t row = 0; row < t.interval_count(); ++row) {
+    for (std::size_t o = 0; o < t.operation_count(); ++o) {
+      const Timeline::Cell& c = t.at(row, operation_id_from_index(o));
+      add_row_of_metrics(table, [&](MetricSink& sink) {
+        sink.number("start_s", seconds(t.interval_duration()) * static_cast<double>(row), "");
+        sink.text("operation", recorder.setup().operations[o], "");
+        sink.integer("offered", c.offered, "");
+        sink.integer("completed", c.completed, "");
+        sink.integer("failed", c.failed, "");
+        sink.number("p50_us", t.settled_percentile_us(row, operation_id_from_index(o), 0.5), "");
+        sink.number("p99_us", t.settled_percentile_us(row, operation_id_from_index(o), 0.99), "");
+        sink.text("max_utilisation", share(t.max_node_utilization(row)), "");
+        sink.text("mean_utilisation", share(t.mean_node_utilization(row)), "");
+        sink.text("hit_ratio", share(t.hit_ratio(row)), "");
+        sink.integer("unfinished", c.unfinished(), "");
+      });
+    }
+  }
+  return table;
 }
 
 std::vector<CsvTable> metric_tables(const MetricsInput& input) {

@@ -23,7 +23,7 @@ constexpr auto kUnitSuffixes = std::to_array<UnitSuffix>({
     {"/best", Dimension::imbalance, "ratio"},
     {"/lower_bound", Dimension::imbalance, "ratio"},
     {"/chance", Dimension::imbalance, "ratio"},
-    {"carried_per_s", Dimension::ops_per_s, "1/s"},
+    {"/random_hash", Dimension::imbalance, "ratio"},
     {"put_per_s", Dimension::ops_per_s, "1/s"},
     {"offered_per_s", Dimension::ops_per_s, "1/s"},
     {"rate_per_s", Dimension::ops_per_s, "1/s"},

@@ -24,6 +24,7 @@
 #include "sim/cluster/span.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
+#include "sim/metrics/node_hotspots.h"
 #include "sim/metrics/peak_utilization.h"
 #include "sim/metrics/recorder.h"
 
@@ -98,7 +99,8 @@ struct MetricsInput {
   std::function<std::string(std::size_t)> partition_name{};
   std::function<bool(NodeId, std::size_t)> stores_partition{};
   std::function<bool(NodeId, const Request&)> stores_record_of{};
-  CpuPeak peak{};  ///< see PeakUtilization
+  CpuPeak peak{};                               ///< see PeakUtilization
+  std::optional<NodeHotspots> node_hotspots{};  ///< node_hotspots_of() this input, if empty
 };
 
 }  // namespace shardsim

@@ -16,5 +16,7 @@ std::string metrics_json(const MetricsInput& input);
 
 /// The CSV tables of a run: operations, nodes, timeline, histogram and rebalances.
 std::vector<CsvTable> metric_tables(const MetricsInput& input);
+/// The timeline as a table, with a row for each interval and operation.
+CsvTable timeline_csv(const Recorder& recorder);
 
 }  // namespace shardsim

@@ -33,14 +33,6 @@ constexpr auto kMoveLimitNames = std::to_array<MoveLimitName>({
     {"concurrent_senders", "the number of concurrent senders (moves_at_once, one_move_per_shard)"},
 });
 
-double whole_move_time_s(const RebalanceOperation& operation, Time run_end) {
-  if (operation.pace.time_s) return *operation.pace.time_s;
-  if (operation.finished) return seconds(operation.end - operation.start);
-  if (operation.stopped_by) return kInfinite;
-  return seconds(run_end - operation.start) +
-         operation.remaining_s.value_or(operation.throttled.seconds);
-}
-
 void describe_move_pace(const MovePace& pace, MetricSink& sink) {
   const auto kind = static_cast<std::size_t>(pace.limit);
   sink.object_if(
@@ -111,6 +103,14 @@ void add_move_cause(std::vector<std::string>& causes, const std::string& cause) 
 }
 
 }  // namespace
+
+double whole_move_time_s(const RebalanceOperation& operation, Time run_end) {
+  if (operation.pace.time_s) return *operation.pace.time_s;
+  if (operation.finished) return seconds(operation.end - operation.start);
+  if (operation.stopped_by) return kInfinite;
+  return seconds(run_end - operation.start) +
+         operation.remaining_s.value_or(operation.throttled.seconds);
+}
 
 std::string TimedMove::title() const {
   std::string text = fmt::format("{} time", name);

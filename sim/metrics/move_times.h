@@ -72,6 +72,9 @@ std::vector<Problem> endless_move_warnings(
 /// The metrics that the functions above read, with the times.
 std::vector<std::string> move_time_metrics();
 
+/// From its start to its end, which may lie beyond the run's; see the metric `time_s`.
+double whole_move_time_s(const RebalanceOperation& operation, Time run_end);
+
 /// Emits an object for the longest operation of each kind.
 void describe_move_times(std::span<const RebalanceOperation> operations, Time run_end,
                          MetricSink& sink);

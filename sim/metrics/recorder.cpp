@@ -139,11 +139,10 @@ void Recorder::finished(const Attempt& last_attempt, const Reply& reply, Time en
   const Duration latency = end - intended_start;
   const std::size_t bucket = latency_buckets::bucket_of(latency);
   if (reply.is_success()) {
-    timeline_.record_completed(operation, end, bucket);
+    timeline_.record_completed(operation, intended_start, end, bucket);
   } else {
-    timeline_.record_failed(operation, end);
-    timeline_.record_failure_origin(
-        intended_start,
+    timeline_.record_failed(
+        operation, intended_start, end,
         waits_ == nullptr ? intended_start : waits_->begin_of_cause(last_attempt, reply.failure));
   }
   OperationRecord& r = operations_[operation.index()];
@@ -151,8 +150,7 @@ void Recorder::finished(const Attempt& last_attempt, const Reply& reply, Time en
     // A sample's lead-in does not count, since the sample's own requests all end before the next.
     if (intended_start >= setup_.measure_from) return;
     open_from_warmup_[operation.index()].end(intended_start);
-    if (end >= setup_.measure_from)
-      ++(reply.is_success() ? r.completed_from_warmup : r.failed_from_warmup);
+    if (end >= setup_.measure_from && reply.is_success()) ++r.completed_from_warmup;
     return;
   }
   ++r.ended[static_cast<std::size_t>(reply.failure)];
@@ -245,16 +243,22 @@ void Recorder::finish_recording(Time end, std::span<const NodeCounters> nodes) {
   poll_node_counters(end, nodes);
   end_utilization_interval();
   end_ = end;
+  timeline_.close();
   if (setup_.sampled) return;
   sampled_requests_ = take_sampled_requests(end);
   update_in_flight_integral(std::max(end, integrated_until_), 0);
   check_invariants();
+  record_unfinished_requests(end);
+}
+
+void Recorder::record_unfinished_requests(Time now) {
+  timeline_.forget_unfinished_requests();
   for (std::size_t i = 0; i < operations_.size(); ++i) {
     InFlightStarts open = operations_[i].open;
     if (!open_from_warmup_.empty()) open.merge(open_from_warmup_[i]);
-    for (const InFlightStarts::Age& age : open.in_flight_ages(end)) {
+    for (const InFlightStarts::Age& age : open.in_flight_ages(now)) {
       timeline_.record_unfinished_requests(OperationId{static_cast<std::uint8_t>(i)},
-                                           end - age.at_least, age.at_least, age.count);
+                                           now - age.at_least, age.at_least, age.count);
     }
   }
 }

@@ -89,6 +89,8 @@ struct RecorderSetup {
   /// Whether the run is sampled: it skips time, and only requests within samples count. See
   /// Recorder::begin_sample().
   bool sampled{};
+  /// Operation::records_per_request of each operation; all are 1 if it is empty.
+  std::vector<std::uint32_t> records_per_request{};
 };
 
 /// The request statistics of one operation. A request counts if its intended start is in the
@@ -106,9 +108,8 @@ struct OperationRecord {
   Histogram service_time{};
   PartsByLatency parts{};  ///< latency breakdown of completed requests
   InFlightStarts open{};   ///< the intended starts of requests in flight
-  // Requests of the warm-up that ended in the measurement window. They count only as throughput.
+  /// Requests of the warm-up that succeeded in the measurement window; only throughput counts them.
   std::uint64_t completed_from_warmup{};
-  std::uint64_t failed_from_warmup{};
 
   std::uint64_t completed() const { return ended[0]; }
   std::uint64_t failed() const { return ended[1] + ended[2] + ended[3] + ended[4]; }
@@ -211,6 +212,9 @@ class Recorder final : public RequestLog {
   /// flight, and unless Little's law holds exactly: the integral of the number of requests in the
   /// system must be the sum of their times in it, in whole nanoseconds (modulo 2^64).
   void finish_recording(Time end, std::span<const NodeCounters> nodes);
+  /// Gives the timeline the requests that are in flight `now`. A run that follows its requests
+  /// beyond its end calls it again when it stops.
+  void record_unfinished_requests(Time now);
 
   const RecorderSetup& setup() const { return setup_; }
   Time run_end_time() const { return end_; }

@@ -62,7 +62,6 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
     sum.open.merge(r.open);
     // The warm-up ends only once, so these are not scaled either.
     sum.completed_from_warmup += r.completed_from_warmup;
-    sum.failed_from_warmup += r.failed_from_warmup;
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/engine/check.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
@@ -15,9 +16,17 @@ Timeline::Timeline(std::size_t operations, Duration interval, std::size_t max_ro
       cells_(max_rows * operations),
       latencies_(max_rows * operations * kBuckets),
       utilizations_(max_rows),
-      origins_(max_rows) {
+      failed_by_cause_(max_rows) {
   SHARDSIM_CHECK(interval > 0ns && max_rows >= 2,
                  "a timeline has at least 2 rows and a positive interval");
+}
+
+Timeline::Cell& Timeline::Cell::operator+=(const Cell& other) {
+  offered += other.offered;
+  completed += other.completed;
+  failed += other.failed;
+  ended += other.ended;
+  return *this;
 }
 
 Time Timeline::next_interval_boundary(Time now) const {
@@ -45,10 +54,7 @@ void Timeline::merge_row_pairs() {
     const std::size_t to = row / 2;
     for (std::size_t o = 0; o < operations_; ++o) {
       const Cell from = std::exchange(cells_[cells(row) + o], {});
-      Cell& c = cells_[cells(to) + o];
-      c.offered += from.offered;
-      c.completed += from.completed;
-      c.failed += from.failed;
+      cells_[cells(to) + o] += from;
     }
     for (std::size_t b = 0; b < operations_ * kBuckets; ++b) {
       const std::uint32_t n = std::exchange(latencies_[cells(row) * kBuckets + b], 0u);
@@ -62,9 +68,8 @@ void Timeline::merge_row_pairs() {
     u.moved += from.moved;
     u.cache.reads += from.cache.reads;
     u.cache.hits += from.cache.hits;
-    const FailureOrigins origins = std::exchange(origins_[row], {});
-    origins_[to].by_start += origins.by_start;
-    origins_[to].by_cause += origins.by_cause;
+    const std::uint64_t failed = std::exchange(failed_by_cause_[row], 0);
+    failed_by_cause_[to] += failed;
   }
   interval_ *= 2;
   used_ = (used_ + 1) / 2;
@@ -93,28 +98,45 @@ void Timeline::extrapolate(const SimulatedPartOf& simulated_share_between) {
     const SimulatedPart part = simulated_share_between(from, from + interval_);
     for (std::size_t o = 0; o < operations_; ++o) {
       Cell& c = cells_[row * operations_ + o];
-      const std::uint64_t more_in_flight = c.offered - c.completed - c.failed;
+      const std::uint64_t more_in_flight = c.offered - c.ended;
+      const std::uint64_t unfinished = c.unfinished();
       const double expected = part.times > 0 ? 0 : part.requests * offered[o] / all;
       const auto completed = static_cast<double>(c.completed) * part.times + expected;
       c.completed = static_cast<std::uint64_t>(std::llround(completed));
       c.failed = static_cast<std::uint64_t>(
           std::llround(static_cast<double>(c.failed) * std::max(part.times, 1.0)));
-      c.offered = c.completed + c.failed + more_in_flight;
+      c.offered = c.completed + c.failed + unfinished;
+      c.ended = c.offered - more_in_flight;
     }
   }
-  scale_failure_origins_to_failures();
+  scale_causes_to_failures();
 }
 
-void Timeline::scale_failure_origins_to_failures() {
+void Timeline::scale_causes_to_failures() {
   double failed = 0;
   double simulated = 0;
   for (const Cell& c : cells_) failed += static_cast<double>(c.failed);
-  for (const FailureOrigins& o : origins_) simulated += static_cast<double>(o.by_start);
+  for (const std::uint64_t n : failed_by_cause_) simulated += static_cast<double>(n);
   if (simulated == 0) return;
-  for (FailureOrigins& o : origins_) {
-    for (std::uint64_t* n : {&o.by_start, &o.by_cause})
-      *n = static_cast<std::uint64_t>(std::llround(static_cast<double>(*n) * failed / simulated));
-  }
+  for (std::uint64_t& n : failed_by_cause_)
+    n = static_cast<std::uint64_t>(std::llround(static_cast<double>(n) * failed / simulated));
+}
+
+Timeline::Cell Timeline::sum_at(std::size_t row, std::optional<OperationId> operation) const {
+  if (operation) return at(row, *operation);
+  Cell sum;
+  for (std::size_t o = 0; o < operations_; ++o) sum += cells_[row * operations_ + o];
+  return sum;
+}
+
+double Timeline::settled_percentile_us(std::size_t row, std::optional<OperationId> operation,
+                                       double quantile) const {
+  const std::optional<Duration> latency = operation ? percentile(row, row + 1, *operation, quantile)
+                                                    : percentile(row, row + 1, quantile);
+  const Cell sum = sum_at(row, operation);
+  if (sum.offered > 0 && percentile_rank(quantile, sum.offered) > sum.offered - sum.failed)
+    return kInfinite;
+  return latency == kForever ? kUnknown : microseconds(latency);
 }
 
 void Timeline::record_cache_reads(Time at, const CacheReads& reads) {

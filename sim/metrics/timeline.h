@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -27,8 +28,8 @@ using SimulatedPartOf = std::function<SimulatedPart(Time from, Time to)>;
 /// Each row has a coarse latency histogram per operation: 16 buckets per octave, with 32-bit
 /// counts. Merging rows adds their histograms and loses no accuracy. Percentiles are interpolated
 /// linearly within a bucket, so the relative error is at most 1/16, reached if all latencies are
-/// equal. All memory is allocated at construction: 2.4 KiB × rows × operations. A request counts as
-/// offered in the row of its intended start, and as completed or failed in the row of its end.
+/// equal. All memory is allocated at construction: 2.4 KiB × rows × operations. A request and
+/// its outcome count in the row of its intended start.
 class Timeline {
  public:
   Timeline(std::size_t operations, Duration interval, std::size_t max_rows = 400);
@@ -37,19 +38,20 @@ class Timeline {
     ++cell(row_for_time(intended_start), operation).offered;
   }
   /// Counts a completed request. `latency_bucket` is latency_buckets::bucket_of() its latency.
-  void record_completed(OperationId operation, Time end, std::size_t latency_bucket) {
-    const std::size_t i = row_for_time(end) * operations_ + operation.index();
+  void record_completed(OperationId operation, Time intended_start, Time end,
+                        std::size_t latency_bucket) {
+    const std::size_t i = record_end(operation, intended_start, end);
     ++cells_[i].completed;
     ++latencies_[i * kBuckets + latency_bucket / kMerged];
   }
-  void record_failed(OperationId operation, Time end) {
-    ++cell(row_for_time(end), operation).failed;
+  /// Also counts the failure at the time when its cause began.
+  void record_failed(OperationId operation, Time intended_start, Time end, Time cause_began) {
+    ++cells_[record_end(operation, intended_start, end)].failed;
+    ++failed_by_cause_[existing_row_for_time(cause_began)];
   }
-  /// Also counts a failed request at its intended start, and at the time when its cause began.
-  void record_failure_origin(Time intended_start, Time cause_began) {
-    ++origins_[row_for_time(intended_start)].by_start;
-    ++origins_[row_for_time(cause_began)].by_cause;
-  }
+  /// Adds no more rows. Requests that end later still count at their start.
+  void close() { is_closed_ = true; }
+  void forget_unfinished_requests() { open_.clear(); }
   /// Records requests that started at `start` and are still in flight at the end of the run, `age`
   /// later.
   void record_unfinished_requests(OperationId operation, Time start, Duration age,
@@ -78,24 +80,30 @@ class Timeline {
     std::uint64_t offered{};
     std::uint64_t completed{};
     std::uint64_t failed{};
+    std::uint64_t ended{};  ///< in this row, whenever they started
+
+    std::uint64_t unfinished() const { return offered - completed - failed; }
+    Cell& operator+=(const Cell& other);
   };
   const Cell& at(std::size_t row, OperationId operation) const {
     return cells_[row * operations_ + operation.index()];
   }
-  struct FailureOrigins {
-    std::uint64_t by_start{};
-    std::uint64_t by_cause{};
-  };
-  const FailureOrigins& failure_origins(std::size_t row) const { return origins_[row]; }
-  /// A latency percentile of the requests that ended in rows [first_row, end_row). Failed requests
-  /// count as infinitely slow, and the result is kForever if the rank falls among them. So do
-  /// requests that started in these rows, were still in flight at the end of the run and were older
-  /// than every completed latency. Returns nullopt if there are no such requests.
+  std::uint64_t failed_by_cause(std::size_t row) const { return failed_by_cause_[row]; }
+  /// A latency percentile of the requests that started in rows [first_row, end_row). Failed
+  /// requests count as infinitely slow, and the result is kForever if the rank falls among them. So
+  /// do requests that were still in flight at the end of the run, and older than every completed
+  /// latency. Returns nullopt if there are no such requests.
   std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
                                      OperationId operation, double quantile) const;
   /// A latency percentile over the requests of all operations in rows [first_row, end_row).
   std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
                                      double quantile) const;
+  /// The percentile of one row that results store: infinite only by failed requests, and unknown
+  /// if it depends on unfinished ones. Without an `operation`, it is that of all.
+  double settled_percentile_us(std::size_t row, std::optional<OperationId> operation,
+                               double quantile) const;
+  /// The sum of a row's cells, or the cell of `operation`.
+  Cell sum_at(std::size_t row, std::optional<OperationId> operation) const;
   /// The maximum CPU utilization of any node in this row; nullopt if none was recorded.
   std::optional<double> max_node_utilization(std::size_t row) const;
   /// The time-weighted mean CPU utilization of all nodes in this row.
@@ -121,8 +129,18 @@ class Timeline {
     return select_row_for_time(t);
   }
   std::size_t select_row_for_time(Time t);
+  std::size_t existing_row_for_time(Time t) const {
+    if (t >= row_first_ && t < row_end_) [[likely]]
+      return row_;
+    return std::min(static_cast<std::size_t>((t - kStart) / interval_), used_ - 1);
+  }
+  /// Returns the index of the cell in which the request started.
+  std::size_t record_end(OperationId operation, Time intended_start, Time end) {
+    if (!is_closed_) ++cell(row_for_time(end), operation).ended;
+    return existing_row_for_time(intended_start) * operations_ + operation.index();
+  }
   void merge_row_pairs();
-  void scale_failure_origins_to_failures();
+  void scale_causes_to_failures();
   Cell& cell(std::size_t row, OperationId operation) {
     return cells_[row * operations_ + operation.index()];
   }
@@ -134,6 +152,7 @@ class Timeline {
   Duration interval_;
   std::size_t max_rows_;
   std::size_t used_{};
+  bool is_closed_{};
   // Cache of the last event's row and its time range; the next event usually hits it.
   Time row_first_{};
   Time row_end_{};
@@ -141,7 +160,7 @@ class Timeline {
   std::vector<Cell> cells_;                   ///< request counts, by row and operation
   std::vector<std::uint32_t> latencies_;      ///< counts of latencies, by row, operation and bucket
   std::vector<RowUtilization> utilizations_;  ///< CPU utilization and data moved, by row
-  std::vector<FailureOrigins> origins_;       ///< by row
+  std::vector<std::uint64_t> failed_by_cause_;  ///< by row
   struct Open {
     Time start{};
     OperationId operation{};

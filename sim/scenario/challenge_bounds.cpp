@@ -27,7 +27,6 @@ Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenar
     return error(R"(must be a metric, < or >, and a bound, such as "p99 < 20ms")");
   std::string metric = resolve_metric_pointer(parts->metric);
   if (parts->metric == kFailedShare || metric == kErrorRate) metric = kChallengeErrors;
-  // A cell that can hold is not overloaded, so its demand is its utilization.
   if (metric == kDemandImbalance) metric = kImbalance;
   if (is_demand_metric(metric))
     return error("a challenge bounds demand by its headroom; set /headroom");

@@ -9,6 +9,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/engine/portable_math.h"
+#include "sim/metrics/load.h"
 
 namespace shardsim {
 
@@ -84,7 +85,13 @@ void DemandEstimate::apply_to(Demand& demand) const {
     own.max += peak - own.without_streaming;
     own.without_streaming = peak;
   }
-  demand.imbalance = 1 + (demand.imbalance - 1) * resources[ResourceKind::cpu].shrinkage;
+  const double shrinkage = resources[ResourceKind::cpu].shrinkage;
+  demand.imbalance = 1 + (demand.imbalance - 1) * shrinkage;
+  WeightedLoads& serving = demand.nodes.serving_cpu;
+  const double mean = imbalance(serving.loads, serving.weights).mean;
+  for (std::size_t i = 0; i < serving.loads.size(); ++i)
+    serving.loads[i] = std::lerp(mean * serving.weights[i], serving.loads[i], shrinkage);
+  if (serving.loads.size() == demand.nodes.cpu.loads.size()) demand.nodes.cpu = serving;
 }
 
 void DemandEstimator::observe(const Cluster& cluster, const System& system, Duration now) {

@@ -78,14 +78,13 @@ Demand DemandMeter::measure(const DemandWindow& window) const {
   Demand demand;
   if (!(window.length_s > 0)) return demand;
   const NodeLoads& nodes = window.nodes;
-  for (std::size_t i = 0; i < nodes.busy_s.size(); ++i)
-    demand.node_cpu.push_back(ratio(nodes.busy_s[i], nodes.capacity_s[i]));
   const ServingLoads serving = loads_of_serving_nodes(cluster_, window);
   const Imbalance of_serving = imbalance(serving.busy_s, serving.capacity_s);
   demand.imbalance = of_serving.max_over_mean;
   demand.serving_cpu_mean = of_serving.mean;
-  if (const Imbalance all = imbalance(nodes.busy_s, nodes.capacity_s); all.mean > 0)
-    demand.busiest_node = static_cast<double>(all.hottest.front().index);
+  demand.nodes = {.cpu = {nodes.busy_s, nodes.capacity_s},
+                  .serving_cpu = {serving.busy_s, serving.capacity_s},
+                  .requests = {nodes.requests, nodes.weights}};
   demand.request_imbalance = imbalance(serving.requests, serving.weights).max_over_mean;
   add_resources(window, demand);
   add_cpu_split(window, demand);
@@ -111,8 +110,9 @@ void DemandMeter::add_resources(const DemandWindow& window, Demand& demand) cons
         const double ns = instance_time(now, r.kind, i) - instance_time(before, r.kind, i);
         return std::max(1e-9 * ns / member_s, 0.0);
       };
-      const double all =
-          r.kind == ResourceKind::cpu ? demand.node_cpu[i] : share_of(busy, busy_before_);
+      const double all = r.kind == ResourceKind::cpu
+                             ? ratio(window.nodes.busy_s[i], window.nodes.capacity_s[i])
+                             : share_of(busy, busy_before_);
       const bool gets_requests =
           !is_of_node || nodes[i] >= is_out_of_service_.size() || !is_out_of_service_[nodes[i]];
       own.max = std::fmax(own.max, all);

@@ -211,7 +211,9 @@ class AmpleRun {
       counters_before_.push_back(run_.cluster().counters_as_member(NodeId{i}));
   }
 
+  /// The requests are those of a window as long as that of the finished run.
   NodeLoads node_loads() const {
+    const double length_s = seconds(run_.elapsed() - from_);
     const Cluster& cluster = run_.cluster();
     NodeLoads loads{.joined = run_.join_times()};
     for (std::uint32_t i = 0; i < cluster.size(); ++i) {
@@ -223,8 +225,9 @@ class AmpleRun {
       loads.busy_s.push_back(1e-9 * (cpu_demand_ns(after, cluster.config(), scenario_.cluster) -
                                      cpu_demand_ns(before, cluster.config(), scenario_.cluster)));
       loads.capacity_s.push_back(member_s(node) * capacities_[i].cores - capacities_[i].missing_s);
-      loads.requests.push_back(static_cast<double>(after.requests - before.requests));
-      loads.weights.push_back(cluster.placement_member(node).weight * member_s(node));
+      loads.requests.push_back(static_cast<double>(after.requests - before.requests) *
+                               finished_.window_s / length_s);
+      loads.weights.push_back(cluster.placement_member(node).weight * member_s(node) / length_s);
     }
     return loads;
   }

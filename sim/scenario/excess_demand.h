@@ -16,7 +16,8 @@ struct FinishedRun {
   double events{};
   double requests{};  ///< simulated in those events
   bool is_sampled{};
-  bool is_throttled{};           ///< by a quota, which ample machines do not lift
+  bool is_throttled{};  ///< by a quota, which ample machines do not lift
+  double window_s{};
   std::function<void()> poll{};  ///< called now and then; it may throw to cancel the measurement
 };
 

@@ -52,13 +52,16 @@ Numbers corrections_from_followed_requests(const Numbers& window_metrics,
     const ChallengeRequests::OfOperation& own = requests.by_operation()[i];
     if (own.in_window().started == 0) continue;
     const std::string path =
-        fmt::format("/metrics/ops/{}/latency_us/", escape_pointer_segment(counted.operation));
-    corrections[path + "never_fraction"] =
+        fmt::format("/metrics/ops/{}/", escape_pointer_segment(counted.operation));
+    corrections[path + "error_fraction"] =
         counted.requests > 0 ? counted.errors / counted.requests : kUnknown;
-    correct_latencies(path, own.latency, own.in_window().failed, own.is_batch);
+    correct_latencies(path + "latency_us/", own.latency, own.in_window().failed, own.is_batch);
     all.merge(own.latency);
   }
-  if (seen.has_requests) corrections[kErrorRate] = seen.error_rate;
+  if (seen.has_requests) {
+    corrections[kErrorRate] = seen.error_rate;
+    corrections["/metrics/replication/availability"] = 1 - seen.error_rate;
+  }
   correct_latencies("/metrics/requests/latency_us/", all, requests.in_window().failed, false);
   std::erase_if(corrections, [&](const auto& one) { return !window_metrics.contains(one.first); });
   return corrections;

@@ -159,7 +159,8 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& req
       true);
   add(requests_to_record.random_sample(), false);
   RequestTracer tracer{trace.requests, ids, scenario.duration};
-  run_scenario(scenario, {.progress = progress, .observer = &tracer});
+  run_scenario(scenario,
+               {.progress = progress, .observer = &tracer, .measures_excess_demand = false});
   trace.places = std::move(tracer.places);
   trace.faults = collect_traced_faults(tracer.faults, scenario.events, kStart + scenario.duration);
   std::vector<bool> visited(trace.places.size());

@@ -236,7 +236,10 @@ class ScenarioRun {
 
   RecorderSetup make_recorder_setup() const {
     RecorderSetup setup;
-    for (const Operation& o : scenario_.operations()) setup.operations.emplace_back(o.name);
+    for (const Operation& o : scenario_.operations()) {
+      setup.operations.emplace_back(o.name);
+      setup.records_per_request.push_back(o.records_per_request);
+    }
     setup.measure_from = kStart + scenario_.warmup;
     setup.measure_to = end_;
     setup.interval = std::max(scenario_.metrics.interval, plan_.interval);
@@ -373,10 +376,11 @@ class ScenarioRun {
       input.system_name = scenario_.system().name;
       input.describe_own = [this](MetricSink& sink) { system_->describe_metrics(sink); };
     }
+    served_ = served_demand(scenario_, input, demand_);
+    input.node_hotspots = served_.hotspots;
     JsonSink metrics;
     describe_metrics(input, metrics);
     if (options_.tables) result.tables = metric_tables(input);
-    served_ = served_demand(scenario_, input, demand_);
     if (challenge_) {
       finish_challenge(input.system, metrics);
       add_challenge_to_demand(*challenge_, served_);
@@ -386,6 +390,16 @@ class ScenarioRun {
       describe_window(seen, metrics);
     }
     result.metrics = metrics.take();
+    if (simulation_.now() > end_) add_followed_requests_to_timeline(result);
+  }
+
+  void add_followed_requests_to_timeline(RunResult& result) {
+    recorder_.record_unfinished_requests(simulation_.now());
+    replace_metrics(result.metrics, "/metrics/timeline", "heatmap",
+                    [&](MetricSink& sink) { describe_timeline(recorder_, sink); });
+    for (CsvTable& table : result.tables) {
+      if (table.name == "timeline") table = timeline_csv(recorder_);
+    }
   }
 
   StorageInput storage_metrics_input() const {
@@ -469,7 +483,7 @@ namespace {
 void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand served,
                    const RunOptions& options) {
   FinishedRun run{static_cast<double>(result.events), static_cast<double>(result.requests),
-                  !result.sampling.empty(), served.is_throttled};
+                  !result.sampling.empty(), served.is_throttled, served.window_s};
   if (options.progress) {
     run.poll = [&] {
       options.progress({.simulated = scenario.duration,
@@ -477,8 +491,8 @@ void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand ser
                         .requests = result.requests});
     };
   }
-  result.demand =
-      demand_json(scenario, std::move(served), options.measures_excess_demand ? &run : nullptr);
+  add_demand_to_result(scenario, std::move(served), options.measures_excess_demand ? &run : nullptr,
+                       result);
 }
 
 RunResult run_lab_study(const Scenario& scenario, const RunOptions& options) {

@@ -30,7 +30,7 @@ struct RunProgress {
   Duration simulated{};
   Duration duration{};
   std::uint64_t requests{};
-  const Cluster* cluster{};  ///< the simulated cluster; null in a study
+  const Cluster* cluster{};  ///< null in a study, and in the run with ample capacity
   std::vector<NodeProgress> progress_per_node() const;
   std::uint64_t events{};
   /// The completed fraction of the work, set where it differs from the fraction of simulated time:
@@ -58,7 +58,7 @@ struct RunOptions {
   bool timed{true};
   RunObserver* observer{};  ///< watches the run of a system; may be null
   /// Whether to compute the random-hash baselines of load imbalance. They take up to 40 ms, as long
-  /// as a short run. If false, every `chance` metric is null.
+  /// as a short run. If false, every `random_hash` metric is null.
   bool chance{true};
   /// Whether to compute the stored data per node, which takes up to half a second.
   bool stored{true};
@@ -69,14 +69,20 @@ struct RunOptions {
   /// How often a run of a stated length calls `progress`, at least.
   std::int64_t progress_calls{200};
   /// Whether a run that is overloaded, or whose rate varies, is repeated with ample capacity at its
-  /// peak. If not, its demand is a lower bound.
-  bool measures_excess_demand{false};
+  /// peak. If not, its demand and its imbalance are lower bounds.
+  bool measures_excess_demand{true};
   const EarlyFailure* early_failure{};  ///< internal, for the trials of searches; may be null
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
 inline bool is_random_baseline_metric(std::string_view metric) {
-  return metric.ends_with("/chance");
+  return metric.ends_with("/random_hash") || metric.ends_with("/chance");
+}
+
+/// Whether saturation caps this metric unless RunOptions::measures_excess_demand is set.
+inline bool is_excess_demand_metric(std::string_view metric) {
+  return metric.starts_with("/metrics/demand/") || metric.starts_with("/metrics/hotspot/node") ||
+         metric.starts_with("/metrics/hotspot/serving_nodes/");
 }
 
 /// Whether a run computes this metric only if RunOptions::stored is set.
@@ -96,8 +102,7 @@ struct RunResult {
   /// For a sampled run, as JSON: the number of samples and, per metric, the relative half-width of
   /// its 95% confidence interval (null if it can't be estimated). Empty for other runs.
   std::string sampling{};
-  /// What the load needs of each resource, as JSON; empty for a study. It may rest on a second run,
-  /// and so is no part of `metrics`.
+  /// What the load needs of each resource, as JSON; empty for a study. It may rest on a second run.
   std::string demand{};
 };
 

@@ -16,6 +16,7 @@
 #include "sim/scenario/challenge_watch.h"
 #include "sim/scenario/demand_meter.h"
 #include "sim/scenario/excess_demand.h"
+#include "sim/scenario/run.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/time_scales.h"
@@ -76,7 +77,7 @@ void complete_from_served(Demand& ample, const ServedDemand& run) {
     if (std::isnan(own.max) || (own.max < known.max && !counts_retries)) own = known;
   }
   if (run.is_throttled) ample.bound = DemandBound::lower;
-  ample.imbalance_lower_bound = run.lower_bound.with_errors(std::fmax(ample.remaining_errors, 0));
+  ample.nodes.error_rate = std::fmax(ample.remaining_errors, 0);
   ample.added_bytes_per_day = served.added_bytes_per_day;
   ample.history_days = served.history_days;
   ample.written_bytes_per_s = served.written_bytes_per_s;
@@ -92,7 +93,6 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   DemandWindow window{.length_s = seconds(recorder.measurement_duration()),
                       .nodes = collect_node_loads(recorder, input.bandwidth),
                       .report = input.system};
-  const ImbalanceLowerBound lower_bound = cpu_imbalance_lower_bound(input, window.nodes);
   for (std::uint32_t i = 0; i < recorder.node_count(); ++i)
     window.nodes.busy_s[i] =
         1e-9 * cpu_demand_ns(recorder.counters(NodeId{i}), scenario.cluster, scenario.cluster);
@@ -102,8 +102,11 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
                                  static_cast<double>(record.offered),
                                  ratio(record.partitions_touched, record.completed())});
   }
-  ServedDemand served{
-      .demand = meter.measure(window), .is_open_loop = input.has_rate, .lower_bound = lower_bound};
+  ServedDemand served{.demand = meter.measure(window),
+                      .is_open_loop = input.has_rate,
+                      .window_s = window.length_s,
+                      .offered_per_s = rates_of_all_operations(recorder).offered_per_s,
+                      .hotspots = node_hotspots_of(input)};
   Demand& demand = served.demand;
   cap_at_capacity(demand);
   if (const double used = key_quota_utilization(input.limits); std::isfinite(used))
@@ -115,10 +118,9 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   }
   add_space_demand(scenario.cluster, input.system, demand);
   served.is_throttled = is_throttled(input.system);
-  const OperationRecord all = merged_operation_record(recorder);
-  const double error_rate = std::fmax(ratio(all.failed(), all.offered), 0);
-  demand.imbalance_lower_bound = lower_bound.with_errors(error_rate);
-  const bool has_errors = error_rate > kUsualFailures;
+  demand.nodes.error_rate = served.hotspots.served.error_rate;
+  if (window.length_s > 0) served.hotspots.demand = demand.nodes;
+  const bool has_errors = demand.nodes.error_rate > kUsualFailures;
   const bool turns_away = turns_jobs_away(recorder);
   served.leaves_work_undone = has_errors || turns_away;
   served.is_overloaded = turns_away || has_saturated_machine(input, demand, has_errors);
@@ -165,9 +167,21 @@ bool is_window_at_peak(const VaryingRate& rate, Duration warmup) {
                                   rate.steps.back().rate == rate.peak);
 }
 
+/// The load of the nodes at `share` of the rate of `peak`. Streaming is the same at any rate.
+LoadByNode load_below_peak(const Demand& peak, double share) {
+  const double streaming = std::fmax(peak.streaming / peak.resources[ResourceKind::cpu].mean, 0);
+  LoadByNode nodes = peak.nodes;
+  for (WeightedLoads* cpu : {&nodes.cpu, &nodes.serving_cpu}) {
+    for (double& busy_s : cpu->loads) busy_s *= std::lerp(share, 1.0, streaming);
+  }
+  for (double& requests : nodes.requests.loads) requests *= share;
+  return nodes;
+}
+
 }  // namespace
 
-std::string demand_json(const Scenario& scenario, ServedDemand served, const FinishedRun* run) {
+void add_demand_to_result(const Scenario& scenario, ServedDemand served, const FinishedRun* run,
+                          RunResult& result) {
   Demand& demand = served.demand;
   const std::optional<VaryingRate> rate = time_scales_of(scenario).rate;
   bool is_at_peak = rate && is_window_at_peak(*rate, scenario.warmup);
@@ -178,9 +192,20 @@ std::string demand_json(const Scenario& scenario, ServedDemand served, const Fin
   std::optional<Demand> ample;
   if (can_measure && (is_capped || (rate && !is_at_peak)))
     ample = measure_excess_demand(scenario, *run, !is_capped);
+  LoadByNode& mean_demand = served.hotspots.demand;
+  if (served.window_s > 0) mean_demand = demand.nodes;
   if (ample) {
     complete_from_served(*ample, served);
-    if (!is_capped) ample->busiest_node = demand.busiest_node;  // over the run, not at the peak
+    if (!is_capped) {
+      // The run itself has measured its mean demand, whose imbalance is the one that users see.
+      ample->imbalance = demand.imbalance;
+      ample->request_imbalance = demand.request_imbalance;
+    } else if (rate && !is_at_peak) {
+      mean_demand =
+          load_below_peak(*ample, std::fmin(served.offered_per_s / rate->peak.per_second, 1));
+    } else {
+      mean_demand = ample->nodes;
+    }
     if (served.coalesces && ample->bound == DemandBound::none) ample->bound = DemandBound::upper;
     demand = std::move(*ample);
     is_at_peak = rate.has_value();
@@ -191,7 +216,9 @@ std::string demand_json(const Scenario& scenario, ServedDemand served, const Fin
                                                    : seconds(rate->peak_lasts)};
   JsonSink sink;
   describe_demand(demand, sink);
-  return sink.take();
+  result.demand = sink.take();
+  replace_metrics(result.metrics, "/metrics/hotspot/node", "served",
+                  [&](MetricSink& members) { describe_node_demand(served.hotspots, members); });
 }
 
 }  // namespace shardsim

@@ -2,10 +2,8 @@
 // The demand that a result states: the run's own utilization or, if it was overloaded or its rate
 // varies, the work of a second run with ample capacity.
 
-#include <string>
-
 #include "sim/metrics/demand_metrics.h"
-#include "sim/metrics/imbalance_lower_bound.h"
+#include "sim/metrics/node_hotspots.h"
 
 namespace shardsim {
 
@@ -15,6 +13,7 @@ class Scenario;
 struct Measurement;
 struct MetricsInput;
 struct FinishedRun;
+struct RunResult;
 
 /// The demand that a run has served.
 struct ServedDemand {
@@ -24,7 +23,9 @@ struct ServedDemand {
   bool is_open_loop{};        ///< closed-loop clients ask for no more than is served
   bool is_throttled{};        ///< by a quota
   bool coalesces{};
-  ImbalanceLowerBound lower_bound{};
+  double window_s{};
+  double offered_per_s{};  ///< in the unit of the stated rate
+  NodeHotspots hotspots{};
 };
 
 ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
@@ -37,7 +38,9 @@ void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& serv
 /// errors or growth too. If it `can_judge_growth` not, its utilization decides what it has `seen`.
 void add_window_to_demand(bool can_judge_growth, Measurement& seen, ServedDemand& served);
 
-/// RunResult::demand. Without `run`, an overloaded run gives a lower bound.
-std::string demand_json(const Scenario& scenario, ServedDemand served, const FinishedRun* run);
+/// Sets `result.demand`, and puts the nodes' mean demand into `hotspot` of its metrics. Without
+/// `run`, an overloaded run gives a lower bound.
+void add_demand_to_result(const Scenario& scenario, ServedDemand served, const FinishedRun* run,
+                          RunResult& result);
 
 }  // namespace shardsim

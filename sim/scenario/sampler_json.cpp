@@ -33,7 +33,8 @@ std::string Sampler::sampling_errors_json() const {
     if (samples_.weighted_sum_of_samples().operations[i].offered == 0) continue;
     add_all("ops/" + escape_pointer_segment(parts_.recorder.setup().operations[i]), {i, i + 1});
   }
-  add("hotspot/node/mean", samples_.busy_time_relative_error());
+  for (const char* mean : {"hotspot/node/mean", "hotspot/served/mean"})
+    add(mean, samples_.busy_time_relative_error());
   return json_text(nlohmann::ordered_json{{"samples", samples_.count()},
                                           {"simulated_s", seconds(simulated)},
                                           {"requests", samples_.unweighted_request_count()},

@@ -20,7 +20,8 @@ constexpr double kMaxUsageWithoutInterval = 0.5;
 
 /// Other metrics, such as stale reads or the time of a move, need a full run.
 bool is_of_latency_or_errors(const MeasuredBound& bound) {
-  return bound.metric.contains("/latency_us/");
+  return bound.metric.contains("/latency_us/") ||
+         (bound.metric.starts_with("/metrics/ops/") && bound.metric.ends_with("/error_fraction"));
 }
 
 bool holds_by_far(const ChallengeMetrics& run) {

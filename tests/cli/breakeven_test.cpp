@@ -107,7 +107,7 @@ TEST(Breakeven, ComputesTheRandomHashBaselineOnRequest) {
       "distribution": "uniform" } },
     "sweep": { "grid": { "/workload/keys/count": [20, 10000] } } })";
   const Spoken said = say({"breakeven", "c.json", "--over", "cluster.nodes=9..20", "--metric",
-                           "hotspot.node_requests.chance", "--seeds", "2", "--json"});
+                           "hotspot.node_requests.random_hash", "--seeds", "2", "--json"});
   ASSERT_EQ(said.status, 0) << said.err;
   for (const auto& row : nlohmann::json::parse(said.out)["values"]) {
     const auto& figures = row["figures"];

@@ -196,7 +196,7 @@ TEST(CapacitySlow, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
   EXPECT_NEAR(only["rate_per_s"]["value"].get<double>(), 2910, 100);
   EXPECT_EQ(only["breaks_first"], "the most loaded node is saturated");
   const Spoken run = say({"run", "c.json", "--json", "--set", "workload.arrivals.rate=1500/s"});
-  const auto carried = nlohmann::json::parse(run.out)["metrics"]["hotspot"]["carried_per_s"];
+  const auto carried = nlohmann::json::parse(run.out)["metrics"]["hotspot"]["max_throughput_per_s"];
   EXPECT_NEAR(carried.get<double>(), 3000, 150) << "run says the same";
   // Only gets use CPU time, so doubling their service time halves the max throughput.
   ASSERT_EQ(found["costs"].size(), 1u);

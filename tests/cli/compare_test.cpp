@@ -126,7 +126,7 @@ TEST_F(Compare, FailIfUsesTheErrorRateWhereThePercentileIsUnbounded) {
   };
   const Spoken worse = said("a.json", "b.json");
   EXPECT_EQ(worse.status, 3);
-  const std::string errors = metric_label("/metrics/ops/get/latency_us/never_fraction");
+  const std::string errors = metric_label("/metrics/ops/get/error_fraction");
   EXPECT_TRUE(worse.out.starts_with("Failed: ops.get.p99 > +5%: " + errors + " ")) << worse.out;
   EXPECT_EQ(said("a.json", "a.json").status, 0);
   EXPECT_EQ(said("b.json", "a.json").status, 0);
@@ -152,7 +152,7 @@ int status_of_gate(const char* before, const char* after, const char* limit) {
 
 TEST_F(Compare, FailIfIsUndecidedForAMetricWithoutAValueInBothResults) {
   run("a.json", "seed=1");
-  EXPECT_EQ(status_of_gate("a.json", "a.json", "hotspot.carried_per_s < -5%"), 4);
+  EXPECT_EQ(status_of_gate("a.json", "a.json", "hotspot.max_throughput_per_s < -5%"), 4);
   EXPECT_EQ(status_of_gate("a.json", "a.json", "hotspot.no_such_metric < -5%"), 2);
 }
 

@@ -25,7 +25,7 @@ TEST(CrashLeader, SecondEventCrashesTheNewLeader) {
   const auto metrics = nlohmann::json::parse(run.out).at("metrics");
   EXPECT_EQ(metrics.at("/faults/crash/begun"_json_pointer), 2);
   // Each crash fails the writes of at least the detection time, 1 s of the 8 s.
-  EXPECT_GT(metrics.at("/requests/latency_us/never_fraction"_json_pointer).get<double>(), 1.5 / 8);
+  EXPECT_GT(metrics.at("/requests/error_fraction"_json_pointer).get<double>(), 1.5 / 8);
 }
 
 TEST(CrashLeader, IsAnErrorUnderLeaderlessReplication) {

@@ -43,7 +43,7 @@ TEST_F(Doubts, SettingThatActedOnNoRequestSaysWhy) {
     const Spoken run = say({"run", "few.json", "--set", setting, "--set", "workload.mix=" + mix,
                             "--set", "system=video", "-o", "r.json"});
     EXPECT_EQ(run.status, 0) << run.err;
-    return nlohmann::json::parse(read_entire_file("r.json"))["doubts"].dump();
+    return nlohmann::json::parse(read_entire_file("r.json"))["warnings"].dump();
   };
   const auto expect_reason = [&](const std::string& setting, const std::string& mix,
                                  const std::string& reason) {
@@ -67,7 +67,7 @@ TEST_F(Doubts, SweepWarnsOnceOfAnUnreachedMitigationUnlessItIsAccepted) {
              R"(workload.mix={"put": 1})", "--set", "replications=2", "-o", file + ".out"});
     EXPECT_EQ(sweep.status, 0) << sweep.err;
     return std::ranges::count_if(
-        nlohmann::json::parse(read_entire_file(file + ".out/summary.json"))["doubts"],
+        nlohmann::json::parse(read_entire_file(file + ".out/summary.json"))["warnings"],
         [](const nlohmann::json& doubt) { return doubt["setting"] == "/store/mitigations/0"; });
   };
   EXPECT_EQ(count_in_sweep("few.json"), 1);
@@ -124,14 +124,14 @@ TEST_F(Doubts, WarningsGoToStderrAtEveryLevelAndIntoResultFiles) {
     EXPECT_EQ(said.out.find("/duration"), std::string::npos) << option << said.out;
   }
   const auto result = nlohmann::json::parse(read_entire_file("results/few.json"));
-  ASSERT_EQ(result["doubts"].size(), 1U);
-  EXPECT_EQ(result["doubts"][0]["setting"], "/duration");
+  ASSERT_EQ(result["warnings"].size(), 1U);
+  EXPECT_EQ(result["warnings"][0]["setting"], "/duration");
 
   const Spoken sweep =
       say({"run", "few.json", "--set", R"(sweep={"grid": {"/cluster/nodes": [5, 6]}})"});
   EXPECT_NE(sweep.err.find("warning: /duration"), std::string::npos) << sweep.err;
   const auto summary = nlohmann::json::parse(read_entire_file("results/few/summary.json"));
-  EXPECT_EQ(summary["doubts"][0]["point"]["/cluster/nodes"], 5);
+  EXPECT_EQ(summary["warnings"][0]["point"]["/cluster/nodes"], 5);
 }
 
 TEST_F(Doubts, AcceptListSuppressesWarnings) {

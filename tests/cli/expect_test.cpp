@@ -234,7 +234,7 @@ TEST(Expect, AcceptsErrorRateBoundsInPercent) {
   ASSERT_EQ(problem_messages(errors), std::vector<std::string>{});
   const std::vector<std::string> also{expected[0].metric};
   const std::vector<RunRecord> runs{finished_run({}, parse_numeric_metrics(R"({ "requests": {
-      "offered": 400, "failed": { "total": 8 }, "latency_us": { "never_fraction": 0.02 } } })",
+      "offered": 400, "failed": { "total": 8 }, "error_fraction": 0.02 } })",
                                                                            also))};
   const std::vector<Verdict> verdicts = check_expectations(expected, runs);
   EXPECT_EQ(verdicts[0].text, "the share of requests that failed is 2.00% (at most 1.00%)");

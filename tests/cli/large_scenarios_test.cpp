@@ -81,9 +81,9 @@ TEST_P(SmallVersion, TimelineShowsTheOutageAndThenTheJoin) {
   EXPECT_EQ(std::ranges::max(std::span{moved}.first(16)), 0);
   EXPECT_GT(moved[16], 0);
   EXPECT_EQ(std::accumulate(moved.begin(), moved.end(), 0.0),
-            metrics["rebalance"]["moved_bytes"].get<double>());
-  // A request to the dead zone waits for the timeout of 250 ms.
-  EXPECT_LT(timeline["p99_us"][5].get<double>(), 250e3);
+            metrics["rebalance"]["sent_bytes"].get<double>());
+  // A request to the dead zone waits for the timeout of 250 ms, also if it began just before.
+  EXPECT_LT(timeline["p99_us"][4].get<double>(), 250e3);
   const auto is_slow = [](const nlohmann::json& us) { return us == "Infinity" || us > 235e3; };
   EXPECT_TRUE(is_slow(timeline["p99_us"][6]) || is_slow(timeline["p99_us"][7]));
   EXPECT_EQ(metrics["replication"]["acknowledged_writes_lost"], 0);

@@ -96,7 +96,7 @@ const BadConfig kNewcomers[] = {
      {R"x(c.json:1: /expect/0/metric: /metrics/rebalance/operations/0/cause is not a number)x"}},
     {"bound in another unit", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "at_most": "20MB"}]})x",
      {R"x(c.json:1: /expect/0/at_most: "20MB" is not a duration such as "200us", "5ms", "60s", "2min" or "1h"; the metric's unit is us)x"}},
-    {"bound of a list", R"x({"expect": [{"metric": "rebalance.moved_bytes", "at_most": [1]}]})x",
+    {"bound of a list", R"x({"expect": [{"metric": "rebalance.sent_bytes", "at_most": [1]}]})x",
      {R"x(c.json:1: /expect/0/at_most: [1] is not a size such as 1024, "4KiB" or "1GiB"; the metric's unit is bytes)x"}},
     {"single quotes", R"x({
   "seed": 1,
@@ -194,7 +194,7 @@ TEST(Bounds, MetricBoundsAreParsedInTheUnitOfTheMetric) {
   EXPECT_EQ(bound("ops.get.latency_us.p99", "20000"), 20'000);
   EXPECT_EQ(bound("ops.get.throughput_per_s", R"("12k/s")"), 12'000);
   EXPECT_EQ(bound("ops.get.throughput_per_s", R"("600/min")"), 10);
-  EXPECT_EQ(bound("rebalance.moved_bytes", R"("4KiB")"), 4096);
+  EXPECT_EQ(bound("rebalance.sent_bytes", R"("4KiB")"), 4096);
   EXPECT_EQ(bound("ops.get.failed.total", R"("10k")"), 10'000);
 }
 

@@ -320,9 +320,9 @@ TEST(Lab, RejectsInvalidStudyConfigs) {
       error_of(R"({"system": "lab", "expect": [{"metric": "rebalance.bytes", "at_most": 3}]})")
           .find("shardsim: error: c.json:1: /expect/0/metric: "),
       0U);
-  EXPECT_EQ(error_of(R"({"system": "lab", "expect": [{"metric": "hotspot.node.best",
+  EXPECT_EQ(error_of(R"({"system": "lab", "expect": [{"metric": "load.best",
                         "at_most": 3}]})"),
-            "shardsim: error: c.json:1: /expect/0/metric: /metrics/hotspot/node/best is no metric "
+            "shardsim: error: c.json:1: /expect/0/metric: /metrics/load/best is no metric "
             "of the study \"placements\"; did you mean \"/metrics/strategies/0/keys/best\"?\n");
 }
 

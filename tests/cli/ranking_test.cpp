@@ -94,7 +94,7 @@ TEST(Ranking, ClosedLoopWithoutSloRanksClusterSizesByThroughput) {
   MadeSweep s;
   for (const int nodes : {3, 6}) {
     const Selection point{{"/cluster/nodes", std::to_string(nodes)}};
-    s.add(point, {{kGoodput, {1e3 * nodes, 1e3 * nodes}}, {kMaxUtilization, {1, 1}}});
+    s.add(point, {{kGoodput, {1e3 * nodes, 1e3 * nodes}}, {kMaxCpu, {1, 1}}});
     s.criteria.cores[point] = nodes;
   }
   s.criteria.closed_loop = true;
@@ -125,7 +125,7 @@ TEST(Ranking, MaxThroughputIsNullUnlessAnalyticsWindowWritesAreStaggered) {
   const auto limit = [](const std::string& staggered) {
     return nlohmann::json::parse(
                say({"run", "c.json", "--json", "--set", "analytics.staggered=" + staggered}).out)
-        .at("/metrics/hotspot/carried_per_s"_json_pointer);
+        .at("/metrics/hotspot/max_throughput_per_s"_json_pointer);
   };
   EXPECT_TRUE(limit("false").is_null());
   EXPECT_TRUE(limit("true").is_number());
@@ -231,8 +231,8 @@ TEST(Ranking, ClusterSizeSweepNamesTheSmallestSizeThatMeetsTheSlo) {
 }
 
 constexpr const char* kNormalP99 = "/metrics/ops/normal/latency_us/p99";
-constexpr const char* kNormalErrors = "/metrics/ops/normal/latency_us/never_fraction";
-constexpr const char* kSpamErrors = "/metrics/ops/spam/latency_us/never_fraction";
+constexpr const char* kNormalErrors = "/metrics/ops/normal/error_fraction";
+constexpr const char* kSpamErrors = "/metrics/ops/spam/error_fraction";
 
 TEST(Ranking, MetricOfOneOperationDisqualifiesByThatOperationsErrorsOnly) {
   MadeSweep s;
@@ -279,8 +279,8 @@ TEST(Ranking, UnboundedMetricIsClaimedOnlyForDesignsThatHaveIt) {
 TEST(Ranking, IdenticalResultsMeanThatTheSettingHasNoEffect) {
   for (const double utilization : {0.5, 0.501}) {
     MadeSweep s;
-    s.design("a", {{kGoodput, {900, 910}}, {kMaxUtilization, {0.4, 0.5}}})
-        .design("b", {{kGoodput, {900, 910}}, {kMaxUtilization, {0.4, utilization}}});
+    s.design("a", {{kGoodput, {900, 910}}, {kMaxCpu, {0.4, 0.5}}})
+        .design("b", {{kGoodput, {900, 910}}, {kMaxCpu, {0.4, utilization}}});
     EXPECT_EQ(s.lines(),
               SummaryLines{utilization == 0.5
                                ? "Identical results for all designs: store.placement.strategy has "
@@ -436,7 +436,7 @@ TEST(RankedRun, ShowSettingSelectsColumnsWithoutChangingTheRanking) {
   const auto ranking = [](const Spoken& s) {
     return s.out.substr(s.out.find('\n'));
   };  // after the hint
-  EXPECT_EQ(ranking(say({"run", "c.json", "-q", "--set", R"(show=["rebalance.moved_bytes"])"})),
+  EXPECT_EQ(ranking(say({"run", "c.json", "-q", "--set", R"(show=["rebalance.sent_bytes"])"})),
             ranking(say({"run", "c.json", "-q"})));
   const Spoken moved = say({"run", "c.json", "-q", "--rank-by", "data_moved"});
   EXPECT_NE(moved.out.find("Best by data moved: jump"), std::string::npos) << moved.out;
@@ -576,7 +576,7 @@ INSTANTIATE_TEST_SUITE_P(In, RandomSweepSlow, testing::ValuesIn(kSweptSystems),
 TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTable) {
   const InFreshFolder folder{fmt::format("random_sweep_{}", GetParam().system)};
   const std::array<std::pair<const char*, const char*>, 4> columns{
-      {{"max throughput", "hotspot.carried_per_s"},
+      {{"max throughput", "hotspot.max_throughput_per_s"},
        {"p99", "requests.latency_us.p99"},
        {"imbalance", "hotspot.serving_nodes.max_over_mean"},
        {"throughput", "requests.goodput_per_s"}}};
@@ -662,7 +662,7 @@ TEST_P(RandomSweepSlow, ExtrapolatedMaxThroughputIsWithinTenPercentOfCapacitySea
   const std::vector<double>& limits = searched.points[0].limits.values;
   ASSERT_EQ(limits.size(), 2U) << searched.points[0].error;
   const double extrapolated =
-      std::stod(rows_of_csv("out/points.csv")[0].at("hotspot.carried_per_s.mean"));
+      std::stod(rows_of_csv("out/points.csv")[0].at("hotspot.max_throughput_per_s.mean"));
   EXPECT_NEAR(extrapolated / ((limits[0] + limits[1]) / 2), 1, 0.1);
 }
 

@@ -176,9 +176,9 @@ TEST_F(Report, MaxThroughputSearchResultIsRenderedAsChartAndTable) {
   EXPECT_EQ(rate["metrics"][0]["label"], "max throughput");
   EXPECT_EQ(rate["metrics"][0]["always_drawn"], true);
   EXPECT_EQ(rate["metrics"][1]["label"], "max CPU");
-  EXPECT_EQ(rate["points"][0]["metrics"]["/metrics/hotspot/carried_per_s"]["text"],
+  EXPECT_EQ(rate["points"][0]["metrics"]["/metrics/hotspot/max_throughput_per_s"]["text"],
             "330k ± 22k ops/s");
-  EXPECT_EQ(rate["doubts"][0]["text"], "no rate meets the SLO");
+  EXPECT_EQ(rate["warnings"][0]["text"], "no rate meets the SLO");
   EXPECT_EQ(sections[1]["metrics"].size(), 1U) << "metrics that no design has are left out";
   EXPECT_EQ(sections[1]["points"][0]["metrics"]["nodes"]["text"], "6 (best seed: 5)");
 }

@@ -196,7 +196,7 @@ TEST(Sweep, IndexCsvHasOneRowPerRun) {
   std::getline(index, line);
   EXPECT_TRUE(line.starts_with("file,store.placement.strategy,replication,seed,config_hash,error,"))
       << line;
-  EXPECT_TRUE(line.contains(",hotspot.carried_per_s,hotspot.node.")) << line;
+  EXPECT_TRUE(line.contains(",hotspot.max_throughput_per_s,hotspot.node.")) << line;
   std::size_t rows = 0;
   while (std::getline(index, line)) ++rows;
   EXPECT_EQ(rows, 6U);

@@ -48,11 +48,11 @@ TEST(TableFormats, CsvHasTheSummaryAndThenTheShownMetrics) {
   EXPECT_TRUE(run.out.starts_with("design,challenge,seeds,rank,resource,holds,")) << run.out;
   const Spoken sweep =
       say({"sweep", "c.json", "--over", "cluster.nodes=3,4", "--format", "csv", "--set",
-           R"(show=["hotspot.carried_per_s", "requests.p99", "hotspot.node.max"])"});
+           R"(show=["hotspot.max_throughput_per_s", "requests.p99", "hotspot.node.max"])"});
   EXPECT_TRUE(sweep.out.starts_with("design,challenge,cluster.nodes,seeds,rank,")) << sweep.out;
-  EXPECT_TRUE(
-      sweep.out.contains(",nodes,hotspot.carried_per_s,requests.latency_us.p99,hotspot.node.max,"
-                         "bounds,flag,outcome\n"))
+  EXPECT_TRUE(sweep.out.contains(
+      ",nodes,hotspot.max_throughput_per_s,requests.latency_us.p99,hotspot.node.max,"
+      "bounds,flag,outcome\n"))
       << sweep.out;
 }
 

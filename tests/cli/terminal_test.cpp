@@ -279,11 +279,11 @@ TEST(Titles, ColumnTitlesFallBackToDottedNamesOnCollision) {
 
 TEST(Titles, ColumnHeadingsOfArrayMetricsGetOrdinals) {
   const std::vector<std::string> metrics{"/metrics/mitigations/split_for_heat/acted",
-                                         "/metrics/rebalance/operations/0/moved_bytes",
-                                         "/metrics/rebalance/operations/1/moved_bytes"};
+                                         "/metrics/rebalance/operations/0/sent_bytes",
+                                         "/metrics/rebalance/operations/1/sent_bytes"};
   EXPECT_EQ(
       column_headings(metrics),
-      (std::vector<std::string>{"interventions", "bytes moved (first)", "bytes moved (second)"}));
+      (std::vector<std::string>{"interventions", "bytes sent (first)", "bytes sent (second)"}));
   EXPECT_EQ(column_titles(std::vector{metrics[0]}), std::vector<std::string>{"acted"});
 }
 

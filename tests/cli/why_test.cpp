@@ -180,7 +180,7 @@ TEST_P(WrongSetting, WhyCommandNamesTheMisconfiguredSettingAndAValueThatFixesIt)
     command.insert(command.end(), set.begin(), set.end());
     const auto metrics = nlohmann::json::parse(say(command).out)["metrics"];
     const auto& latency = metrics["requests"]["latency_us"];
-    return std::pair{latency["never_fraction"].get<double>(),
+    return std::pair{metrics["requests"]["error_fraction"].get<double>(),
                      latency["p99"].is_number() ? latency["p99"].get<double>() : HUGE_VAL};
   };
   std::vector<std::string> set{"--set", setting + "=" + change["instead"].dump()};

@@ -78,7 +78,7 @@ TEST_F(Words, ExplainDocumentsEverySettingKeyMetricKeyAndEnumValue) {
     }
   }
   names.erase("#");  // a list's index
-  ASSERT_TRUE(names.contains("virtual_nodes") && names.contains("best"));
+  ASSERT_TRUE(names.contains("virtual_nodes") && names.contains("lower_bound"));
   for (const std::string& name : names) EXPECT_TRUE(has_own_entry(name)) << name;
 }
 
@@ -170,10 +170,6 @@ TEST_F(Words, ExplainDescribesASettingAMetricAndAValue) {
   EXPECT_EQ(say({"explain", "chance"}).out,
             "chance (metrics)\n"
             "\n"
-            "hotspot.node.chance, hotspot.node_requests.chance, hotspot.partition.chance,\n"
-            "hotspot.key.chance, hotspot.storage.chance\n"
-            "  Random-hash baseline: the expected max_over_mean of an ideal hash function.\n"
-            "  (ratio, at least 1)\n"
             "strategies.<index>.keys.chance, strategies.<index>.load.chance,\n"
             "strategies.<index>.salted_load.chance\n"
             "  Expected max_over_mean under a random hash. (ratio, at least 1)\n");
@@ -205,7 +201,7 @@ TEST_F(Words, ExplainFindsSettingsMetricsAndScenariosByTermAndProduct) {
       {"hot key", "kv_store/hot_keys.json"},
       {"tail latency", "requests.latency_us.p99"},
       {"throughput", "requests.goodput_per_s"},
-      {"max throughput", "hotspot.carried_per_s"},
+      {"max throughput", "hotspot.max_throughput_per_s"},
       {"QPS", "workload.arrivals.rate"},
       {"Replication Factor", "store.replication.replicas"},
       {"saturation", "hotspot.node.max"},

@@ -69,7 +69,7 @@ class Moves(CommandTest):
 class Errors(CommandTest):
     def test_hourly_batch_query_is_judged(self):
         cell = self.cell(RARE_QUERY, "device", "batch queries", batch_queries="1/h")["challenge"]
-        self.assertEqual((cell["cell"], cell["batch"]["across"]["started"]), ("across fails", 1))
+        self.assertEqual((cell["brief_reason"], cell["batch"]["across"]["started"]), ("across fails", 1))
         cell = self.cell(RARE_QUERY, "device", "batch queries", batch_queries="1/h",
                          **{"clients.batch_timeout": "5min"})["challenge"]
         self.assertEqual((cell["holds"], cell["batch"]["across"]["succeeded"]), (1, 1))
@@ -87,7 +87,7 @@ class Errors(CommandTest):
     def test_rate_limit_holds_only_under_a_bound_on_errors(self):
         """It rejects 2,300 of the 3,000 requests/s."""
         cell = self.cell(RATE_LIMIT, "limit", "hot")["challenge"]
-        self.assertRegex(cell["cell"], r"^7\d% limited$")
+        self.assertRegex(cell["brief_reason"], r"^7\d% limited$")
         self.assertEqual(self.card(RATE_LIMIT)["result"], "none_holds")
         bounded = RATE_LIMIT | {"slo": ["errors < 90%"]}
         result = self.result(bounded, "limit", "hot")
@@ -103,7 +103,7 @@ class Errors(CommandTest):
     def test_bound_on_all_errors_covers_the_rejections_of_one_operation(self):
         settings = {"nodes": 6, "rate": 1000, "store.limits.key_rate_limit": 20, "slo": ["errors < 20%"]}
         cell = self.cell("kv_store", "ring", "hot writes", **settings)
-        self.assertGreater(cell["ops"]["put"]["latency_us"]["never_fraction"], 0.4)
+        self.assertGreater(cell["ops"]["put"]["error_fraction"], 0.4)
         self.assertEqual(cell["challenge"]["holds"], 1)
 
     def test_quota_of_a_product_fails_under_any_bound(self):
@@ -115,15 +115,15 @@ class Errors(CommandTest):
         cell = self.cell("time_series", "device", nodes=6, devices="100k", database="prometheus")
         rate = cell["challenge"]["error_fraction"]
         self.assertGreater(rate, 0.01)
-        self.assertEqual(cell["requests"]["latency_us"]["never_fraction"], rate)
-        self.assert_within(cell["ops"]["write"]["latency_us"]["never_fraction"], rate, 0.1)
+        self.assertEqual(cell["requests"]["error_fraction"], rate)
+        self.assert_within(cell["ops"]["write"]["error_fraction"], rate, 0.1)
 
     def test_request_in_flight_is_no_error(self):
         """Each get takes 300 ms, longer than the window."""
         cell = self.cell(TINY, "plain", service="300ms", cores=64, rate=100, **{"challenge.window": "250ms"})
         self.assertEqual(cell["requests"]["in_flight"], cell["requests"]["offered"])
         latency = cell["ops"]["get"]["latency_us"]
-        self.assertEqual(latency["never_fraction"], 0)
+        self.assertEqual(cell["ops"]["get"]["error_fraction"], 0)
         self.assert_within(latency["p99"], 300_000, 0.02)
 
 

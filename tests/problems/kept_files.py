@@ -52,7 +52,7 @@ class DefaultPaths(FilesTest):
     def test_plain_run_keeps_a_measured_max_throughput(self) -> None:
         self.say("run", SINGLE, "-q", "--rank-by=max_throughput")
         measured = self.text("results/c.json")
-        self.assertGreater(json.loads(measured)["carried_per_s"][0], 0)
+        self.assertGreater(json.loads(measured)["max_throughput_per_s"][0], 0)
         self.say("run", SINGLE, "-q")
         self.assertEqual(self.text("results/c.1.json"), measured)
 

@@ -132,7 +132,7 @@ class Machines(CommandTest):
                  if name not in ("designs", "challenge", "challenges")} | {"duration": "2s"}
         self.say("run", plain, "--out=r.json", **{"disk.write_bandwidth": "120MB/s", "service": "100us"})
         result = json.loads((self.folder / "r.json").read_text())
-        self.assert_within(result["metrics"]["hotspot"]["carried_per_s"],
+        self.assert_within(result["metrics"]["hotspot"]["max_throughput_per_s"],
                            3600 / result["demand"]["resources"]["disk_writes"]["max"], 0.05)
         said = self.words("run", plain, "--out=s.json", **{"disk.write_bandwidth": "30MB/s"})
         self.assertIn("disk write bandwidth: the most loaded disk needs", said)

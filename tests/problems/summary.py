@@ -74,6 +74,10 @@ class Values(SummaryTest):
         lasting = self.stored(events=[{"at": "3s", "crash": [0]}], clients={"timeout": "50ms", "retries": 0})
         self.assertEqual([lasting["summary"]["recovery_s"], lasting["bounds"]["recovery_s"]], [8, "at_least"])
 
+    def test_outage_whose_requests_have_not_yet_timed_out_has_not_ended(self):
+        result = self.stored(events=[{"at": "10s", "crash": [0]}], clients={"timeout": "5s"}, failure_detection="1min")
+        self.assertEqual([result["bounds"]["worst_p99_us"], result["bounds"]["recovery_s"]], ["unbounded", "at_least"])
+
     def test_missed_slo_fails_everywhere_in_the_file(self):
         result = self.stored(slo=["p99 < 0.5ms"])
         self.assertEqual([result["summary"]["holds"], result["assessment"]["designs"][0]["holds"]], [0, False])
@@ -83,6 +87,69 @@ class Values(SummaryTest):
             sweep = self.stored("--over=strategy=jump,ring", "--seeds=1", "--rank-by=p99", slo=[f"p99 < {bound}"])
             runs = [json.loads((self.folder / "r" / point["file"]).read_text()) for point in sweep["points"]]
             self.assertEqual([row["holds"] for row in sweep["summary"] + [run["summary"] for run in runs]], [holds] * 4)
+
+
+class Metrics(SummaryTest):
+    """No metric contradicts the summary."""
+
+    def test_hotspots_are_of_the_demand_and_the_served_load_has_its_own_name(self):
+        result = self.stored(rate=6000, **HOT)
+        hotspot, summary = result["metrics"]["hotspot"], result["summary"]
+        self.assertEqual([hotspot["node"][name] for name in ("max_over_mean", "lower_bound", "max")],
+                         [summary[name] for name in ("load_imbalance", "load_imbalance_lower_bound", "demand_fraction")])
+        self.assert_within(hotspot["node_requests"]["max_over_mean"], 3, 0.05)
+        self.assert_within(hotspot["node_requests"]["mean"], 6000 * 10 / 6, 0.03)
+        # One node is saturated, and each of five serves a tenth of the requests.
+        self.assert_within(hotspot["served"]["max"], 1, 0.001)
+        self.assert_within(hotspot["served"]["mean"], (1 + 5 * 600 * REQUEST_S) / 6, 0.03)
+
+    def test_hotspots_have_the_mean_of_a_varying_rate_and_the_demand_its_peak(self):
+        for peak in (3000, 12000):
+            result = self.stored(**{"workload.arrivals.rate": [["0s", peak // 3], ["6s", peak]]})
+            self.assert_within(result["demand"]["resources"]["cpu"]["mean"], peak * REQUEST_S / 6, 0.04)
+            self.assert_within(result["metrics"]["hotspot"]["node"]["mean"], 2 / 3 * peak * REQUEST_S / 6, 0.04)
+            self.assertEqual(result["demand"]["max_over_mean"], result["summary"]["load_imbalance"])
+
+    def test_throughput_counts_successes(self):
+        result = self.stored(rate=6000, **HOT)
+        self.assertEqual(result["metrics"]["ops"]["get"]["throughput_per_s"], result["summary"]["completed_per_s"])
+
+    def test_rates_count_the_records_of_batches(self):
+        config = {"system": "analytics", "duration": "5s", "cluster": {"nodes": 6, "node": {"cores": 1}},
+                  "analytics": {"write_batch": 10},
+                  "workload": {"rates": {"event": "8k/s"}, "keys": {"count": 1000, "distribution": "uniform"}}}
+        result = json.loads(self.say("run", config, "--json", "--out=r"))
+        summary = result["summary"]
+        self.assert_within(summary["offered_per_s"], 8000, 0.07)
+        self.assert_within(summary["completed_per_s"], 8000, 0.07)
+        self.assert_within(result["metrics"]["requests"]["offered"], 8000 * 5 / 10, 0.07)
+        self.assert_within(summary["max_throughput_per_s"], summary["offered_per_s"] / summary["demand_fraction"], 0.1)
+
+    def test_timeline_and_availability_of_a_cell_cover_the_requests_of_its_verdict(self):
+        # The requests to the crashed node time out after the window has ended.
+        config = TINY | {"challenges": {"crash": {"events": [{"crash": [0]}]}}}
+        metrics = self.result(config, "plain", "crash", clients={"timeout": "3s", "retries": 0}, failure_detection="1min",
+                              **{"challenge.window": "1s", "challenge.min_requests": 1})["metrics"]
+        challenge, timeline = metrics["challenge"], metrics["timeline"]
+        self.assert_within(challenge["error_fraction"], 1 / 6, 0.4)
+        self.assertAlmostEqual(metrics["replication"]["availability"], 1 - challenge["error_fraction"], places=5)
+        first = round(challenge["window_start_s"] / timeline["interval_s"])
+        self.assertEqual(sum(timeline["failed"][first:]), challenge["window_errors"])
+        self.assertEqual(sum(timeline["unfinished"]), 0)
+        for offered, failed, p99 in zip(timeline["offered"], timeline["failed"], timeline["p99_us"]):
+            self.assertEqual(p99 == "Infinity", 100 * failed > offered)
+
+    def test_unfinished_move_has_its_whole_duration_and_the_part_that_was_sent(self):
+        result = self.stored(**JOIN)
+        rebalance = result["metrics"]["rebalance"]
+        self.assertEqual(rebalance["duration_s"], result["summary"]["move_time_s"])
+        self.assert_within(rebalance["sent_bytes"], 6 * 1e6 * 9, 0.1)  # six senders for 9 s
+
+    def test_flash_crowd_raises_the_largest_key_without_a_challenge(self):
+        flash = {"workload.keys.flash": [{"at": "0s", "for": "20s", "share": 0.6}]}
+        hottest = self.stored(**HOT, **flash)["metrics"]["hotspot"]["key"]["hottest"]
+        self.assert_within(hottest[0]["share"], 0.6, 0.05)
+        self.assertLess(hottest[1]["share"], 0.01)
 
 
 class Operations(SummaryTest):

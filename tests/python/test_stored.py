@@ -43,7 +43,8 @@ def test_stored_sweep_keeps_its_runs_and_means(folder: Path) -> None:
     assert list(result.runs["requests.offered"]) == [run["requests"]["offered"] for run in runs]
     assert list(result.points["runs"]) == [design["runs"] for design in summary["compared"]]
     busiest = numpy.array([run["hotspot"]["node"]["max_over_mean"] for run in runs]).reshape(len(result.points), -1)
-    assert list(result.points["hotspot.node.max_over_mean.mean"]) == pytest.approx(busiest.mean(axis=1), rel=1e-5)
+    name = "served" if "hotspot.served.max_over_mean.mean" in result.points else "node"
+    assert list(result.points[f"hotspot.{name}.max_over_mean.mean"]) == pytest.approx(busiest.mean(axis=1), rel=1e-5)
 
 
 def test_stored_scorecard_keeps_its_verdict() -> None:
@@ -57,7 +58,7 @@ def test_stored_searches_keep_their_values() -> None:
     assert shardsim.load(LATEST / "max_throughput_stdout.json").points["rate_per_s.value"][0] == 32451.472512923025
     search = shardsim.load(LATEST / "max_throughput.json").points
     assert search["max_throughput"][0] == 32451.5
-    assert search["hotspot.carried_per_s.high"][0] == 32451.5 + 767.946
+    assert search["hotspot.max_throughput_per_s.high"][0] == 32451.5 + 767.946
     sizing = shardsim.load(LATEST / "sizing.json").points.set_index("design")
     assert list(sizing.loc["cached", ["sized.nodes", "sized.caches", "sized.recommended"]]) == [3, 3, True]
 

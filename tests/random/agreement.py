@@ -103,7 +103,7 @@ class Case:
     def long_run(self, **changes):
         """The run's error rate and highest utilization. It uses no verdict or demand of the product."""
         result = self.run(**{"duration": "12s", "detail": "all"} | LONG_RUNS.get(self.feature, {}) | changes)
-        errors = result["metrics"]["requests"]["latency_us"]["never_fraction"]
+        errors = result["metrics"]["requests"]["error_fraction"]
         return 1 if self.feature == "full disks" else errors, result["metrics"]["hotspot"]["node"]["max"]
 
     def holds(self, **changes):

@@ -32,7 +32,7 @@ ADAPTIVE = [[{"kind": "front_cache", "ttl": "200ms"}], ["coalescing"], [{"kind":
             [{"kind": "key_copies", "salts": 4}]]
 EVENTS = [{"at": "1s", "add_nodes": 1}, {"at": "1s", "crash": [1], "for": "10ms", "disk": "lost"},
           {"at": "1s", "slow": [0], "factor": 3, "for": "500ms"}]
-MAX_THROUGHPUT = "/metrics/hotspot/carried_per_s"
+MAX_THROUGHPUT = "/metrics/hotspot/max_throughput_per_s"
 LOSSES = {"data lost", "late points rejected"}  # these do not depend on the rate
 
 

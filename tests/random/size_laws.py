@@ -73,7 +73,7 @@ def lasts(problem):
         problem.output_of("run", problem.system, f"--out={folder}", challenges=None, expect=[],
                           duration="10s", seed=problem.settings["seed"] + 1000, **machines)
         metrics = json.loads(next(pathlib.Path(folder).glob("0*.json")).read_text())["metrics"]
-    errors = metrics["requests"]["latency_us"]["never_fraction"]
+    errors = metrics["requests"]["error_fraction"]
     p99 = metrics["ops"][problem.operation]["latency_us"]["p99"]
     keeps_slo = errors <= MAX_ERROR_RATE and p99 < MAX_P99_US
     return [] if keeps_slo else [f"{sized['nodes']} nodes have {errors:.2%} errors and a p99 of {p99:.0f} us"]

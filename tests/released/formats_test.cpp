@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <regex>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/records/whole_file.h"
@@ -73,21 +76,82 @@ class StoredFormat : public testing::Test {
   InFreshFolder folder_{"stored_format"};
 };
 
+/// The places at which a migrated file may have the number that was stored at `pointer`.
+std::vector<std::string> places_after_migration(std::string pointer) {
+  static const std::vector<std::pair<std::regex, std::string>> renames{
+      {std::regex{"target_utilisation"}, "target_utilization"},
+      {std::regex{"carried_per_s"}, "max_throughput_per_s"},
+      {std::regex{"latency_us(/|~1)never_fraction"}, "error_fraction"},
+      {std::regex{"(hotspot(/|~1)[a-z_]+(/|~1))best"}, "$1lower_bound"},
+      {std::regex{"(hotspot(/|~1)[a-z_]+(/|~1))chance"}, "$1random_hash"},
+      {std::regex{"(rebalance.*)moved_bytes"}, "$1sent_bytes"},
+      {std::regex{"keys_moved$"}, "planned_replicas"},
+      {std::regex{"/doubts/"}, "/warnings/"},
+      {std::regex{"failed_by_start"}, "failed"},
+      {std::regex{"(measurements/[0-9]+/)demand"}, "$1value"}};
+  static const std::vector<std::pair<std::regex, std::string>> copies{
+      {std::regex{"hotspot(/|~1)node(/|~1)"}, "hotspot$1served$2"},
+      {std::regex{"hotspot/(node_requests|serving_nodes)"}, "hotspot/served/$1"},
+      {std::regex{"~1serving_nodes~1"}, "~1served~1"},
+      {std::regex{"(timeline.*)/(failed|p99_us)/"}, "$1/by_end/$2/"}};
+  for (const auto& [before, now] : renames) pointer = std::regex_replace(pointer, before, now);
+  std::vector<std::string> places{pointer};
+  for (const auto& [before, now] : copies)
+    places.push_back(std::regex_replace(pointer, before, now));
+  return places;
+}
+
 TEST_F(StoredFormat, MigrationKeepsEveryNumberOfEveryRelease) {
+  // These contradicted other values of the file, from which the migration derives them.
+  const std::regex corrected{
+      "^/metrics/.*/(throughput_per_s|availability)$|/measurements/[0-9]+/value$"};
   for (const std::filesystem::path& file : files_of_all_releases()) {
     const auto before = nlohmann::json::parse(read_entire_file(file)).flatten();
     const auto after = nlohmann::json::parse(output_of({"migrate", file})).flatten();
     EXPECT_EQ(after.at("/format"), kStoredFormat) << file;
     for (const auto& [stored_pointer, value] : before.items()) {
-      if (!value.is_number()) continue;
       std::string pointer = stored_pointer;
-      if (const std::size_t at = pointer.find("target_utilisation"); at != std::string::npos)
-        pointer.replace(at, 18, "target_utilization");
+      const auto is_there = [&](const std::string& place) {
+        return after.value(place, nlohmann::json{}) == value;
+      };
+      if (!value.is_number() || is_there(pointer) || std::regex_search(pointer, corrected))
+        continue;
       if (before.contains("/strategies/0/name") && pointer.ends_with("/headroom"))
         pointer.replace(pointer.rfind('/'), std::string::npos, "/load_margin");
-      EXPECT_EQ(after.value(pointer, nlohmann::json{}), value) << file << pointer;
+      EXPECT_TRUE(std::ranges::any_of(places_after_migration(pointer), is_there))
+          << file << pointer;
     }
   }
+}
+
+TEST_F(StoredFormat, OverloadedResultGetsTheImbalanceOfItsDemandAndASummary) {
+  const char* file = "scorecard/001_ring_hot-reads.json";
+  const Json before = json_in(file);
+  const Json after = migrated(file);
+  const Json& hotspot = after["metrics"]["hotspot"];
+  ASSERT_GT(before["demand"]["max_over_mean"],
+            before["metrics"]["hotspot"]["node"]["max_over_mean"]);
+  EXPECT_EQ(hotspot["node"]["max_over_mean"], before["demand"]["max_over_mean"]);
+  EXPECT_EQ(hotspot["node"]["hottest"][0]["load"], before["demand"]["resources"]["cpu"]["max"]);
+  EXPECT_EQ(hotspot["served"]["loads"], before["metrics"]["hotspot"]["node"]["loads"]);
+  EXPECT_EQ(after["summary"]["load_imbalance"], before["demand"]["max_over_mean"]);
+  EXPECT_EQ(after["summary"]["holds"], 0);
+  EXPECT_EQ(after["summary"]["error_fraction"], before["metrics"]["challenge"]["error_fraction"]);
+  EXPECT_EQ(after["metrics"]["timeline"]["failed"],
+            before["metrics"]["timeline"]["failed_by_start"]);
+
+  const Json rows = migrated("scorecard/summary.json")["summary"];
+  EXPECT_EQ(rows.at(1)["challenge"], "hot reads");
+  EXPECT_EQ(rows.at(1)["load_imbalance"], before["demand"]["max_over_mean"]);
+}
+
+TEST_F(StoredFormat, SaturatedResultWithoutDemandHasLowerBounds) {
+  const char* file = "scorecard/001_ring_hot-reads.json";
+  edit(file, [](Json& result) { result.erase("demand"); });
+  const Json after = migrated(file);
+  EXPECT_EQ(after["summary"]["load_imbalance"],
+            after["metrics"]["hotspot"]["served"]["max_over_mean"]);
+  EXPECT_EQ(after["bounds"]["load_imbalance"], "at_least");
 }
 
 TEST_F(StoredFormat, MigratedFileIsCurrentAndNotEdited) {
@@ -118,7 +182,7 @@ TEST_F(StoredFormat, OldestResultsGetTheirModelAndErrorRate) {
   });
   const Json result = migrated("oldest.json");
   EXPECT_EQ(result["model"], 2);
-  EXPECT_EQ(result["metrics"]["requests"]["latency_us"]["never_fraction"], 0.25);
+  EXPECT_EQ(result["metrics"]["requests"]["error_fraction"], 0.25);
   EXPECT_FALSE(result.contains("demand"));
   EXPECT_EQ(report_section_of("oldest.json")["points"][0]["never"], 0.25);
 }
@@ -161,9 +225,9 @@ TEST_F(StoredFormat, ReportHasTheValuesOfEveryStoredSummary) {
 
 TEST_F(StoredFormat, ReportHasTheValuesOfStoredSearchesAndStudies) {
   for (const char* file : {"sizing.json", "max_throughput.json"})
-    EXPECT_EQ(report_section_of(file)["points"], json_in(file)["sections"][0]["points"]) << file;
+    EXPECT_EQ(report_section_of(file)["points"], migrated(file)["sections"][0]["points"]) << file;
   const Json printed = report_section_of("max_throughput_stdout.json")["points"][0]["metrics"];
-  EXPECT_EQ(printed["/metrics/hotspot/carried_per_s"]["value"], 32451.5);
+  EXPECT_EQ(printed["/metrics/hotspot/max_throughput_per_s"]["value"], 32451.5);
   const Json modulo = report_section_of("lab.json")["points"][0]["metrics"];
   EXPECT_EQ(modulo["/metrics/strategies/add/keys_moved_fraction"]["value"], 0.8589);
 }
@@ -260,10 +324,12 @@ TEST_F(StoredFormat, FormatThatNeverExistedIsRefused) {
 
 TEST_F(StoredFormat, TableKeepsItsRowsHoweverAnEditorEndsIt) {
   const std::string table = read_entire_file("sweep/points.csv");
+  const std::string current = output_of({"migrate", "sweep/points.csv"});
+  EXPECT_EQ(std::ranges::count(current, '\n'), std::ranges::count(table, '\n'));
   write_atomically("sweep/points.csv", table.substr(0, table.size() - 1));
-  EXPECT_EQ(output_of({"migrate", "sweep/points.csv"}), table);
+  EXPECT_EQ(output_of({"migrate", "sweep/points.csv"}), current);
   write_atomically("sweep/points.csv", table + "\n");
-  EXPECT_EQ(output_of({"migrate", "sweep/points.csv"}), table + "\n");
+  EXPECT_EQ(output_of({"migrate", "sweep/points.csv"}), current + "\n");
 }
 
 TEST_F(StoredFormat, OutputOfCapacityIsNotReadAsAConfig) {

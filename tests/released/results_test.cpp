@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <regex>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -37,6 +38,19 @@ class EarlierResults : public testing::TestWithParam<const char*> {
 INSTANTIATE_TEST_SUITE_P(Of, EarlierResults, testing::Values("732291e"),
                          [](const auto& version) { return std::string{version.param}; });
 
+/// Applies the upgrade steps of CHANGELOG.md to the names in a file of a system's run.
+std::string with_current_names(std::string text) {
+  for (const auto& [before, now] : {std::pair{"carried_per_s", "max_throughput_per_s"},
+                                    {"latency_us[./_]never_fraction", "error_fraction"},
+                                    {R"(([./"])best\b)", "$1lower_bound"},
+                                    {R"(([./"])chance\b)", "$1random_hash"},
+                                    {R"("doubts")", R"("warnings")"},
+                                    {R"(keys_moved\b)", "planned_replicas"},
+                                    {R"(moved_bytes(?!": ?\[))", "sent_bytes"}})
+    text = std::regex_replace(text, std::regex{before}, now);
+  return text;
+}
+
 /// Collects the members of `before` that `now` lacks. Of a list, only the first element is
 /// compared.
 void find_lacking(const nlohmann::json& before, const nlohmann::json& now, const std::string& at,
@@ -49,7 +63,7 @@ void find_lacking(const nlohmann::json& before, const nlohmann::json& now, const
     const std::string here = fmt::format("{}/{}", at, name);
     if (now.is_object() && now.contains(name)) {
       find_lacking(value, now[name], here, lacking);
-    } else {
+    } else if (!here.ends_with("/latency_us/never_fraction")) {  // it has moved to its parent
       lacking.push_back(here);
     }
   }
@@ -57,7 +71,7 @@ void find_lacking(const nlohmann::json& before, const nlohmann::json& now, const
 
 std::vector<std::string> lacking_members(const std::string& before, const std::string& now) {
   std::vector<std::string> lacking;
-  find_lacking(nlohmann::json::parse(read_entire_file(before)),
+  find_lacking(nlohmann::json::parse(with_current_names(read_entire_file(before))),
                nlohmann::json::parse(read_entire_file(now)), "", lacking);
   return lacking;
 }
@@ -71,7 +85,7 @@ std::vector<std::string> lacking_columns(const std::string& before, const std::s
     for (std::string column; std::getline(row, column, ',');) all.push_back(column);
     return all;
   };
-  std::vector<std::string> lacking = columns(before);
+  std::vector<std::string> lacking = columns(with_current_names(before));
   const std::vector<std::string> present = columns(now);
   const bool has_one_seed = !now.contains("_low,");
   std::erase_if(lacking, [&](const std::string& c) {
@@ -112,7 +126,7 @@ std::filesystem::path stored(const char* name) {
   return std::filesystem::path{kSourceDir} / "tests/released/results" / name;
 }
 
-TEST(ReleasedCsvColumns, OfARunKeepTheirOrder) {
+TEST(ReleasedCsvColumns, OfARunStillExist) {
   const InFreshFolder folder{"column_order"};
   for (const char* result : {"c4addbc/store.json", "c4addbc/study.json"}) {
     ASSERT_EQ(say({"run", stored(result), "--csv", "tables", "-q"}).status, 0);
@@ -120,9 +134,9 @@ TEST(ReleasedCsvColumns, OfARunKeepTheirOrder) {
   std::istringstream tables{read_entire_file(stored("c4addbc/tables.txt"))};
   for (std::string file, released; tables >> file && std::getline(tables >> std::ws, released);) {
     if (file == "index.csv") continue;  // of a sweep, whose columns are found by name
-    const std::string csv = read_entire_file("tables/" + file);
-    const std::string header = csv.substr(0, csv.find('\n'));
-    EXPECT_TRUE((header + ",").starts_with(released + ",")) << file << ": append new columns";
+    EXPECT_EQ(lacking_columns(released, read_entire_file("tables/" + file)),
+              std::vector<std::string>{})
+        << file;
   }
 }
 

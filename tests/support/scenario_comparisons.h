@@ -81,7 +81,7 @@ inline bool has_comparisons(const std::string& file) {
 inline bool needs_own_sweep(const std::string& file) {
   const std::string text = read_entire_file(file);
   return kShortened.contains(std::filesystem::path{file}.stem().string()) ||
-         text.contains("max_throughput") || text.contains("carried_per_s");
+         text.contains("max_throughput") || text.contains("max_throughput_per_s");
 }
 
 /// Checks that the config's expectations pass, that its comparisons fail if the compared designs

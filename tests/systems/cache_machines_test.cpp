@@ -103,7 +103,7 @@ TEST(CacheRouting, ByKeyMakesOneCacheTheLimitOfAHotKey) {
                            "workload.keys.count=1", "store.caches.per_request=250us",
                            fmt::format("store.caches.key_placement={}", placement)});
     EXPECT_EQ(m["/caches/lookup_imbalance"], 3) << placement;
-    EXPECT_NEAR(m["/hotspot/carried_per_s"], 4000, 20) << placement;
+    EXPECT_NEAR(m["/hotspot/max_throughput_per_s"], 4000, 20) << placement;
   }
 }
 

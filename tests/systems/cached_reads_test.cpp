@@ -228,7 +228,7 @@ TEST(CacheTier, QueuesLikeMD1AndLimitsTheMaxThroughput) {
   EXPECT_NEAR(metrics["caches"]["utilization"], 0.5, 0.02);
   // Pollaczek-Khinchine: the wait is rho / (2 (1 - rho)) service times. A round trip adds 200 us.
   EXPECT_NEAR(metrics["ops"]["get"]["latency_us"]["mean"], 950, 50);
-  EXPECT_NEAR(metrics["hotspot"]["carried_per_s"],
+  EXPECT_NEAR(metrics["hotspot"]["max_throughput_per_s"],
               4000 / metrics["caches"]["lookup_imbalance"].get<double>(), 10);
 }
 

@@ -96,7 +96,7 @@ TEST(ChallengeRun, InstantMigrationShowsTheLoadAfterALeave) {
 TEST(ChallengeRun, MeasuresTheWindowWhateverTheDuration) {
   const Json metrics = metrics_with({});
   EXPECT_EQ(metrics, metrics_with({R"("duration": "1h")"}));
-  EXPECT_EQ(metrics["challenge"]["cell"], "50%");
+  EXPECT_NEAR(metrics["challenge"]["peak_utilization"], 0.5, 0.005);
   EXPECT_EQ(metrics["challenge"]["requests_before"], 100);
   EXPECT_EQ(metrics["challenge"]["window_requests"], 400);
   EXPECT_EQ(metrics["requests"]["offered"], 400);
@@ -161,7 +161,7 @@ TEST(ChallengeRun, ErrorsCountByTheStartOfTheirRequest) {
 TEST(ChallengeRun, HopelessRunStopsAfterAQuarterOfTheWindow) {
   const Json run =
       challenge_with({R"("events": [{ "crash": [0] }], "clients": { "timeout": "20ms" })"});
-  EXPECT_EQ(run["cell"], "100% errors");
+  EXPECT_EQ(run["brief_reason"], "100% errors");
   EXPECT_LT(run["window_end_s"], 0.33);
 }
 
@@ -178,7 +178,8 @@ TEST(ChallengeRun, BoundsIgnoreTheTimeToAdaptAndAbsentOperations) {
 TEST(ChallengeRun, ExtraTimeIsSpentOnlyWhereGrowthIsUndecided) {
   EXPECT_LT(challenge_with({rate(1800)})["extra_s"], 0.01);
   const Json nearly = challenge_with({rate(1960)});
-  EXPECT_EQ(nearly["cell"], "98%");
+  EXPECT_EQ(nearly["holds"], 1);
+  EXPECT_NEAR(nearly["peak_utilization"], 0.98, 0.005);
   EXPECT_EQ(nearly["extra_s"], 1.2);
   const Json slight = challenge_with({rate(2080)});
   EXPECT_EQ(slight["reason"], "the most loaded node is saturated");
@@ -190,7 +191,7 @@ TEST(ChallengeRun, ExtraTimeIsSpentOnlyWhereGrowthIsUndecided) {
 
 TEST(ChallengeRun, LostDiskLosesDataOnlyWithoutReplicas) {
   const std::string crash = R"("events": [{ "crash": [0], "disk": "lost", "for": "10ms" }])";
-  EXPECT_EQ(challenge_with({crash})["cell"], "data lost");
+  EXPECT_EQ(challenge_with({crash})["brief_reason"], "data lost");
   EXPECT_EQ(challenge_with({crash, kTwelveNodes, kSlowMigration})["reason"], "");
 }
 
@@ -237,7 +238,7 @@ TEST(ChallengeRun, IndexBacklogCountsAfterAFault) {
 
 TEST(ChallengeRun, StalledMigrationFails) {
   const std::string events = R"("events": [{ "add_nodes": 3 }, { "crash": [12] }])";
-  EXPECT_EQ(challenge_with({kTwelveNodes, events})["cell"], "stalled");
+  EXPECT_EQ(challenge_with({kTwelveNodes, events})["brief_reason"], "stalled");
 }
 
 TEST(ChallengeRun, ExtraRequestsComeOnTopFromTheStartOfTheChallenge) {

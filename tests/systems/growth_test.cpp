@@ -43,7 +43,7 @@ TEST(Replacement, NodeReplacementRebuildsLostReplicasAtThrottleRate) {
   EXPECT_EQ(r["at_risk_s"], r["longest_at_risk_s"]);
   EXPECT_EQ(m["rebalance"]["operations"].size(), 1u);
   EXPECT_EQ(m["rebalance"]["operations"][0]["cause"], "1 node replaced");
-  EXPECT_NEAR(m["rebalance"]["moved_bytes"].get<double>(), 30.7e6, 3e6);
+  EXPECT_NEAR(m["rebalance"]["sent_bytes"].get<double>(), 30.7e6, 3e6);
   EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
 }
 
@@ -168,7 +168,7 @@ std::string growing_table_config(const std::string& placement, const std::string
 // deviation is 1.3% from hashing and 0.4% from the number of inserts.
 TEST(GrowingTable, RebalancingMovesInsertedRecordsToo) {
   const Json m = run(growing_table_config("jump", R"({ "at": "8s", "add_nodes": 1 })"));
-  EXPECT_NEAR(m["rebalance"]["moved_bytes"].get<double>(), 26'000 * 1024 / 5.0, 3e5);
+  EXPECT_NEAR(m["rebalance"]["sent_bytes"].get<double>(), 26'000 * 1024 / 5.0, 3e5);
 }
 
 // New keys sort after all others, so the node with the last range has 2,500 + 20,000 records,

@@ -76,7 +76,7 @@ TEST(MigrationProgress, EstimateFollowsTheNodeThatFinishesLast) {
   settings.emplace_back("duration=2s");
   const Metrics early{kSlowMigration, settings};
   EXPECT_NEAR(1 + early["/rebalance/operations/0/remaining_s"], duration_s, 0.01 * duration_s);
-  EXPECT_LT(early["/rebalance/planned_bytes"] / early["/rebalance/moved_bytes"], 0.95 * duration_s);
+  EXPECT_LT(early["/rebalance/planned_bytes"] / early["/rebalance/sent_bytes"], 0.95 * duration_s);
 }
 
 }  // namespace

@@ -106,7 +106,7 @@ TEST_P(EverySystem, JoinIsOneOperationThatMovesTheNewNodesShareAtTheNodesThrottl
   EXPECT_EQ(join["cause"], "3 nodes joined");
   EXPECT_NEAR(join["least_fraction"], 3.0 / 15, 1e-9);
   EXPECT_NEAR(join["keys_moved_fraction"], 3.0 / 15, 0.01);
-  EXPECT_NEAR(ratio_to(join["moved_bytes"], kReplicas * GetParam().bytes / 5), 1, 0.05);
+  EXPECT_NEAR(ratio_to(join["sent_bytes"], kReplicas * GetParam().bytes / 5), 1, 0.05);
   EXPECT_NEAR(ratio_to(join["duration_s"], 2), 1, 0.05);
 }
 
@@ -114,8 +114,7 @@ TEST_P(EverySystem, JoinSpreadsEveryTableWithAPlanner) {
   const Json m = run(GetParam(), kJoin,
                      {R"(store.placement={ "strategy": "slots", "slots": 1200 })",
                       "store.rebalance.planner=greedy"});
-  EXPECT_NEAR(ratio_to(only_operation(m)["moved_bytes"], kReplicas * GetParam().bytes / 5), 1,
-              0.07);
+  EXPECT_NEAR(ratio_to(only_operation(m)["sent_bytes"], kReplicas * GetParam().bytes / 5), 1, 0.07);
   EXPECT_LT(m["hotspot"]["storage"]["max_over_mean"], 1.1);
 }
 
@@ -126,14 +125,14 @@ TEST_P(EverySystem, NodeThatLostItsDiskGetsItsShareBackFromAllOtherNodes) {
   const double duration_s = bytes / ((kNodes - 1) * throttle_of(GetParam()));
   EXPECT_EQ(rebuild["cause"], "1 node rebuilt");
   EXPECT_EQ(rebuild["start_s"], 2);
-  EXPECT_NEAR(ratio_to(rebuild["moved_bytes"], bytes), 1, 0.06);
+  EXPECT_NEAR(ratio_to(rebuild["sent_bytes"], bytes), 1, 0.06);
   EXPECT_NEAR(ratio_to(rebuild["duration_s"], duration_s), 1, 0.06);
   EXPECT_NEAR(m["replacement"]["at_risk_s"], 1 + rebuild["duration_s"].get<double>(), kChunkTime);
 }
 
 TEST_P(EverySystem, JoinMovesNothingIfDataStays) {
   const Json m = run(GetParam(), kJoin, {"store.rebalance.on_join=stay"});
-  EXPECT_EQ(only_operation(m)["moved_bytes"], 0);
+  EXPECT_EQ(only_operation(m)["sent_bytes"], 0);
   EXPECT_EQ(m["hotspot"]["storage"]["loads"].back(), 0);
 }
 
@@ -141,7 +140,7 @@ TEST(Migration, ReceiveThrottleLimitsEachNewNodeOverAllTables) {
   const double limit = kReplicas * kIndexedOrders.bytes / 15 / 4;  // a new node's share in 4 s
   const Json join = only_operation(
       run(kIndexedOrders, kJoin, {fmt::format("store.rebalance.receive_throttle={:.0f}", limit)}));
-  EXPECT_GT(join["duration_s"], ratio_to(join["moved_bytes"], 3 * limit) - 0.01);
+  EXPECT_GT(join["duration_s"], ratio_to(join["sent_bytes"], 3 * limit) - 0.01);
   EXPECT_NEAR(ratio_to(join["duration_s"], 4), 1, 0.1);
 }
 
@@ -152,7 +151,7 @@ TEST(Migration, RebuildAndJoinShareTheThrottles) {
   double end_s = 0;
   for (const Json& operation : m["rebalance"]["operations"])
     end_s = std::max(end_s, 2 + operation["duration_s"].get<double>());
-  const double bytes_per_s = m["rebalance"]["moved_bytes"].get<double>() / (end_s - 2);
+  const double bytes_per_s = m["rebalance"]["sent_bytes"].get<double>() / (end_s - 2);
   EXPECT_LT(bytes_per_s, kNodes * throttle_of(kIndexedOrders));
   EXPECT_GT(bytes_per_s, 0.9 * (kNodes - 1) * throttle_of(kIndexedOrders));
 }
@@ -180,7 +179,7 @@ TEST(Migration, SecondDiskLossRestartsTheRebuild) {
   const Json& operations = m["rebalance"]["operations"];
   ASSERT_EQ(operations.size(), 2u);
   EXPECT_EQ(operations[0]["cause"], "1 node rebuilt, interrupted");
-  EXPECT_NEAR(ratio_to(operations[1]["moved_bytes"], kReplicas * kKvStore.bytes / kNodes), 1, 0.06);
+  EXPECT_NEAR(ratio_to(operations[1]["sent_bytes"], kReplicas * kKvStore.bytes / kNodes), 1, 0.06);
   EXPECT_NEAR(m["replacement"]["at_risk_s"], 2 + operations[1]["duration_s"].get<double>(),
               kChunkTime);
 }

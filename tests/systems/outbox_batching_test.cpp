@@ -155,7 +155,7 @@ TEST(BatchedTimeIndex, EntryKeepsItsShardWhenItsOrderMigrates) {
          "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": 100 },
                        "mix": { "place": 0.2, "update": 0.8 } },
          "events": [{ "at": "1s", "add_nodes": 1 }])");
-  EXPECT_GT(m["rebalance"]["moved_bytes"], 0);
+  EXPECT_GT(m["rebalance"]["sent_bytes"], 0);
   EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
 }
 

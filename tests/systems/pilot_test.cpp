@@ -139,14 +139,14 @@ TEST(BestSlow, ImbalanceLowerBoundNeverExceedsMeasuredImbalance) {
             nlohmann::json::parse(run_scenario(e, {.chance = false}).metrics).at("hotspot");
         for (const char* load : {"node", "node_requests", "partition", "storage"}) {
           const nlohmann::json& found = hotspot.at(load);
-          if (!found.at("best").is_number()) continue;
+          if (!found.at("lower_bound").is_number()) continue;
           ++compared;
           // The hottest partition may have few requests; allow 4.9 standard deviations of their
           // count.
           const double tolerance = std::string_view{load} == "partition"
                                        ? 4.9 / std::sqrt(found.at("max").get<double>())
                                        : 0.1;
-          EXPECT_LE(found.at("best").get<double>(),
+          EXPECT_LE(found.at("lower_bound").get<double>(),
                     (1 + tolerance) * found.at("max_over_mean").get<double>())
               << load;
         }

@@ -130,7 +130,7 @@ Outcome run(const Case& c, const std::string& detail, int seed, const char* dura
 }
 
 constexpr const char* kComparedMetrics[] = {"/requests/latency_us/p50", "/requests/latency_us/p99",
-                                            "/hotspot/node/mean", "/rebalance/moved_bytes",
+                                            "/hotspot/node/mean", "/rebalance/sent_bytes",
                                             "/requests/failed/total"};
 
 struct Agreement {

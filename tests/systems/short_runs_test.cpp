@@ -50,9 +50,9 @@ constexpr std::array kMitigations{
 };
 
 constexpr std::array kMigrations{
-    Feature{"join", "/rebalance/moved_bytes", "{}", R"({ "at": "50ms", "add_nodes": 2 })"},
-    Feature{"leave", "/rebalance/moved_bytes", "{}", R"({ "at": "50ms", "remove": [0] })"},
-    Feature{"lost_disk", "/rebalance/moved_bytes", "{}",
+    Feature{"join", "/rebalance/sent_bytes", "{}", R"({ "at": "50ms", "add_nodes": 2 })"},
+    Feature{"leave", "/rebalance/sent_bytes", "{}", R"({ "at": "50ms", "remove": [0] })"},
+    Feature{"lost_disk", "/rebalance/sent_bytes", "{}",
             R"({ "at": "50ms", "crash": [0], "for": "20ms", "disk": "lost" })"},
     Feature{"replacement", "/replacement/nodes",
             R"({ "duration": "2500ms", "workload": { "arrivals": { "rate": 200 } },

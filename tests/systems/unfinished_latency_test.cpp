@@ -54,13 +54,15 @@ constexpr std::pair<const char*, double> kPercentiles[] = {
 /// Checks recursively that each percentile q is infinite exactly if never_fraction exceeds 1 - q.
 void expect_percentiles_match_never_fraction(const Json& metrics) {
   if (!metrics.is_structured()) return;
-  if (metrics.is_object() && metrics.contains("never_fraction")) {
-    const Json& never = metrics["never_fraction"];
+  const bool is_of_requests = metrics.contains("error_fraction") && metrics.contains("latency_us");
+  if (is_of_requests || metrics.contains("never_fraction")) {
+    const Json& never = metrics[is_of_requests ? "error_fraction" : "never_fraction"];
+    const Json& times = is_of_requests ? metrics["latency_us"] : metrics;
     for (const auto& [name, q] : kPercentiles) {
       // Results have six digits, so never_fraction may round to exactly 1 - q.
-      if (!never.is_number() || !metrics.contains(name)) continue;
+      if (!never.is_number() || !times.contains(name)) continue;
       if (std::abs(never.get<double>() - (1 - q)) < 1e-5 && q < 1) continue;
-      EXPECT_EQ(metrics[name] == "Infinity", never > 1 - q) << name << " in " << metrics;
+      EXPECT_EQ(times[name] == "Infinity", never > 1 - q) << name << " in " << times;
     }
   }
   for (const Json& member : metrics) expect_percentiles_match_never_fraction(member);
@@ -163,7 +165,11 @@ TEST(TimesOfSystems, EveryLatencyPercentileComesWithTheFractionThatNeverFinished
         (name.ends_with("p50") || name.ends_with("p99") || name.ends_with("max"));
     const auto is_in = [&](const std::string& other) { return name.contains(other); };
     if (!percentile || std::ranges::any_of(others, is_in)) continue;
-    EXPECT_TRUE(names.contains(name.substr(0, last) + "/never_fraction")) << name;
+    const std::size_t of_requests = name.find("/latency_us/");
+    EXPECT_TRUE(names.contains(of_requests != std::string::npos
+                                   ? name.substr(0, of_requests) + "/error_fraction"
+                                   : name.substr(0, last) + "/never_fraction"))
+        << name;
     ++percentiles;
   }
   EXPECT_GT(percentiles, 20u);

@@ -27,19 +27,21 @@ TEST(Flash, FlashCrowdRedirectsItsShareToOneKeyOnlyWhileActive) {
   const auto after = requests(*flashing, 60'000);
   std::map<std::uint64_t, int> taken;
   int inside = 0;
+  std::map<std::uint64_t, int> own;
   for (std::size_t i = 0; i < before.size(); ++i) {
     const Time at = before[i].intended_start;
     ASSERT_EQ(after[i].intended_start, at);
     ASSERT_EQ(after[i].operation, before[i].operation);
     const bool lasts = at >= kStart + 20s && at < kStart + 40s;
     inside += lasts ? 1 : 0;
+    if (lasts) ++own[after[i].key.hash];
     if (after[i].key == before[i].key) continue;
     EXPECT_TRUE(lasts);
     ++taken[after[i].key.hash];
   }
   ASSERT_EQ(taken.size(), 1u) << "one key";
   // About 20,000 requests, so 4.9 sigma is 4.9 sqrt(0.2 * 0.8 / 20000) = 0.014.
-  EXPECT_NEAR(static_cast<double>(taken.begin()->second) / inside, 0.2, 0.014);
+  EXPECT_NEAR(static_cast<double>(own[taken.begin()->first]) / inside, 0.2, 0.014);
   EXPECT_TRUE(flashing->popularity().groups.empty()) << "whole-run popularity is unknown";
   EXPECT_FALSE(flashing->last_rank().has_value());
 }

@@ -287,7 +287,6 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   RunMetrics metrics;
   const auto run_first = [&](std::size_t, RunOptions run) {
     run.chance = std::ranges::any_of(names, is_random_baseline_metric);
-    run.measures_excess_demand = true;  // it says how many nodes to try
     Scenario scenario = shortened_to(run_part, config.scenario(0));
     const Result result = run_point(scenario, run);
     metrics = result.metrics;

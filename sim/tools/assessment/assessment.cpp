@@ -87,9 +87,9 @@ Assessment assess_stored(const nlohmann::ordered_json& stored, std::vector<RunRe
 }
 
 nlohmann::ordered_json stored_warnings_json(const nlohmann::ordered_json& stored) {
-  // The assessment is optional. It adds the settings without effect to `doubts`.
+  // The assessment is optional. It adds the settings without effect to `warnings`.
   return stored.contains("assessment") ? stored["assessment"].at("warnings")
-                                       : stored.value("doubts", nlohmann::ordered_json::array());
+                                       : stored.value("warnings", nlohmann::ordered_json::array());
 }
 
 std::vector<std::string> flag_metrics() {
@@ -114,7 +114,7 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   for (const MetricName& m : background_work_metrics())
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
-  all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kDemandImbalance, kDemandIsCapped,
+  all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kImbalanceOfAllNodes, kDemandIsCapped,
                          kDemandIsUpperBound});
   std::ranges::move(move_time_metrics(), std::back_inserter(all));
   if (config.first->challenge.on) {

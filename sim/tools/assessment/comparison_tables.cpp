@@ -43,12 +43,12 @@ std::vector<std::string> default_comparison_metrics(const Ranking& ranking) {
                                kDataMoved, kErrorRate};
   for (const MetricName& m : background_work_metrics()) all.push_back(m.pointer);
   const auto has_peak = [](const PointRuns& p) {
-    return is_distinct_peak(p.mean(kPeakUtilization), p.mean(kMaxUtilization));
+    return is_distinct_peak(p.mean(kPeakUtilization), p.mean(kMaxCpu));
   };
   if (std::ranges::any_of(ranking.points, has_peak)) all.emplace_back(kPeakUtilization);
   const auto is_overloaded = [](const PointRuns& p) { return p.mean(kPeakDemand) > 1; };
   if (std::ranges::any_of(ranking.points, is_overloaded)) all.emplace_back(kPeakDemand);
-  all.insert(all.end(), {kMaxLockUtilization, kMaxCoreUtilization, kMaxUtilization, kImbalance});
+  all.insert(all.end(), {kMaxLockUtilization, kMaxCoreUtilization, kMaxCpu, kImbalance});
   const std::vector<std::string> operations = operations_by_frequency(ranking);
   for (const std::string& operation : operations) {
     if (operations.size() > 1) all.push_back(operation + kQueryP99Suffix);
@@ -184,11 +184,8 @@ std::vector<TableCell> metric_column_cells(const Ranking& ranking, const std::st
     std::ranges::fill(letters, "");
   }
   std::vector<TableCell> cells;
-  // displayed_metric() substitutes these for kDemandImbalance, so they share its bound.
-  const bool is_imbalance = metric == kImbalance || metric == kImbalanceOfAllNodes;
   for (std::size_t i = 0; i < series.size(); ++i) {
-    const DemandBound bound =
-        bound_of_demand(ranking.points[i], is_imbalance ? kDemandImbalance : metric);
+    const DemandBound bound = bound_of_demand(ranking.points[i], metric);
     cells.emplace_back(
         NumberCell{metric, mean_of(series[i], ranking.alpha), letters[i], metric == ranking.metric,
                    false, rests_on_few_samples(ranking.points[i], metric), sign_of_bound(bound)});

@@ -27,7 +27,6 @@ constexpr double kQueueingUtilization = 0.8;
 
 constexpr const char* kMeanCpuOfAllNodes = "/metrics/hotspot/node/mean";
 constexpr const char* kMeanRequestsPerNode = "/metrics/hotspot/node_requests/mean";
-constexpr const char* kMaxLoadNodeId = "/metrics/hotspot/node/hottest/0/id";
 constexpr const char* kMaxLoadNodeShare = "/metrics/hotspot/node/hottest/0/share";
 constexpr const char* kHottestPartitionShare = "/metrics/hotspot/partition/hottest/0/share";
 constexpr const char* kMaxStorageNodeId = "/metrics/hotspot/storage/hottest/0/id";
@@ -93,12 +92,12 @@ class LossExplainer {
       return explain_max_throughput();
     if (metric == kMaxThroughput) return {};
     if (metric == kGoodput) return explain_closed_loop();
-    if (metric == kMaxUtilization) return explain_max_cpu();
-    if (metric == kMeanCpuOfAllNodes || metric == kMeanUtilization)
+    if (metric == kMaxCpu) return explain_max_cpu();
+    if (metric == kMeanCpuOfAllNodes || metric == kMeanCpu)
       return cause_of_extra_work(ResourceKind::cpu);
-    if (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean"))
+    if (metric == kDemandImbalance ||
+        (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean")))
       return !metric.contains("/storage/") ? cause_of_imbalance() : "";
-    if (metric == kDemandImbalance) return cause_of_imbalance();
     if (metric == kDataMoved) return explain_data_moved();
     const std::size_t latency = metric.find("/latency_us/");
     if (latency == std::string::npos) return {};
@@ -125,7 +124,7 @@ class LossExplainer {
   template <class Test>
   bool holds_in_loser_runs(const Test& test) const {
     return test(loser_.runs[0]) && std::ranges::all_of(loser_.runs, [&](const RunRecord* run) {
-             return std::isnan(value_in(run, kMaxLoadNodeId)) || test(run);
+             return std::isnan(value_in(run, kBusiestNode)) || test(run);
            });
   }
 
@@ -133,7 +132,7 @@ class LossExplainer {
   /// partition.
   bool most_loaded_node_stores_largest_partition() const {
     return holds_in_loser_runs([](const RunRecord* run) {
-      return value_in(run, kMaxLoadNodeId) == value_in(run, kMaxStorageNodeId) &&
+      return value_in(run, kBusiestNode) == value_in(run, kMaxStorageNodeId) &&
              value_in(run, kLargestPartitionShare) > value_in(run, kSecondMaxStorageShare);
     });
   }
@@ -174,8 +173,9 @@ class LossExplainer {
   }
 
   static double mean_demand_s(const PointRuns& design, ResourceKind kind) {
-    return mean_over_measurements(
-        design, [kind](const MeasuredThroughput& m) { return m.demand.resources[kind].mean_s; });
+    return mean_over_measurements(design, [kind](const MeasuredThroughput& m) {
+      return m.requests_per_op * m.demand.resources[kind].mean_s;
+    });
   }
 
   /// The operation that accounts for most of the difference in the demand for a resource; empty if
@@ -249,7 +249,7 @@ class LossExplainer {
   std::string explain_max_throughput() const {
     const ResourceDescription& resource = loser_.runs[0]->throughput->demand.bottleneck();
     const auto load_at_limit = [&](const MeasuredThroughput& m) {
-      return m.rate * m.demand.resources[resource.kind].max_s;
+      return m.rate * m.requests_per_op * m.demand.resources[resource.kind].max_s;
     };
     const double loser_load = mean_over_measurements(loser_, load_at_limit);
     const double winner_load = mean_over_measurements(winner_, load_at_limit);
@@ -275,8 +275,8 @@ class LossExplainer {
 
   std::string explain_max_cpu() const {
     const std::string factors =
-        explain_demand(kResourceKinds.front(), ratio(kMaxUtilization) / ratio(kOfferedRate),
-                       ratio(kMeanUtilization) / ratio(kOfferedRate));
+        explain_demand(kResourceKinds.front(), ratio(kMaxCpu) / ratio(kOfferedRate),
+                       ratio(kMeanCpu) / ratio(kOfferedRate));
     return factors.empty() ? "" : "the nodes have " + factors;
   }
 
@@ -424,10 +424,10 @@ std::string fan_out_trade_off(const Ranking& ranking, const RankedGroup& group,
 
 std::vector<std::string> reason_metrics(std::span<const std::string> operations,
                                         const std::string& ranked_metric) {
-  std::vector<std::string> all{kMeanCpuOfAllNodes, kMeanRequestsPerNode,   kMaxLoadNodeId,
+  std::vector<std::string> all{kMeanCpuOfAllNodes, kMeanRequestsPerNode,   kBusiestNode,
                                kMaxLoadNodeShare,  kHottestKeyShare,       kHottestPartitionShare,
                                kMaxStorageNodeId,  kSecondMaxStorageShare, kLargestPartitionShare,
-                               kMeanUtilization,   kCacheHitRatio};
+                               kMeanCpu,           kCacheHitRatio};
   for (const NamedPhrase& kind : kFailurePhrases)
     all.push_back(fmt::format("/metrics/requests/failed/{}", kind.first));
   for (const std::string& name : operations)

@@ -20,7 +20,7 @@ std::vector<ConfigWarning> without_refuted_warnings(std::vector<ConfigWarning> w
     // A saturated node may keep up, as with coalescing. The run's summary says what is known.
     constexpr double kClearlyUnsaturated = 0.93;
     return busiest_part(metrics).busy < kClearlyUnsaturated ||
-           (runs.size() == 1 && metrics[kMaxUtilization] > kSaturated);
+           (runs.size() == 1 && metrics[kMaxCpu] > kSaturated);
   });
   return warnings;
 }

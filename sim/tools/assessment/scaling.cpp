@@ -73,7 +73,8 @@ class ScalingLimit {
     const double imbalance = to.max_s / to.mean_s / (from.max_s / from.mean_s);
     const double unexplained = 1 / (efficiency * work * imbalance);
     if (unexplained > std::max(work, imbalance))
-      return fmt::format("{}, at {:.0f}% load", resource.phrase(), 100 * after_.rate * to.max_s);
+      return fmt::format("{}, at {:.0f}% load", resource.phrase(),
+                         100 * after_.rate * after_.requests_per_op * to.max_s);
     return work > imbalance ? growing_operation(from, to) : hot_spot(to.max_s / to.mean_s);
   }
 
@@ -178,7 +179,7 @@ DataTable scaling_table(const Ranking& ranking, const Scaling& scaling) {
                               speedup.high / growth};
     const ScalingLimit limit{ranking.points[series.points[sizes.size() - 2]], largest, sizes.back(),
                              sizes.back() / sizes[sizes.size() - 2]};
-    constexpr const char* kAnyShare = kMaxUtilization;
+    constexpr const char* kAnyShare = kMaxCpu;
     table.rows.push_back({series.name, format_estimate(kAnyShare, efficiency), limit.text()});
   }
   return table;

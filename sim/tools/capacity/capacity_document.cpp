@@ -230,8 +230,8 @@ class CapacityWriter {
     cells.insert(cells.end(),
                  {std::isnan(design.rate_with_headroom) ? std::string{"-"}
                                                         : format_rate(design.rate_with_headroom),
-                  NumberCell{kMaxUtilization, {design.hottest_utilisation}},
-                  NumberCell{kMeanUtilization, {design.live_utilization}},
+                  NumberCell{kMaxCpu, {design.hottest_utilisation}},
+                  NumberCell{kMeanCpu, {design.live_utilization}},
                   NumberCell{kImbalance, {design.imbalance()}}});
     return cells;
   }
@@ -324,9 +324,9 @@ class CapacityWriter {
                                    trace ? "trace" : "keys/distribution"));
     }
     // Placement is no cause where the imbalance is close to its lower bound for any placement.
-    const bool unavoidable =
-        design.nodes_per_shard == 1 && kBalanced * design.metrics["/metrics/hotspot/node/best"] >
-                                           design.metrics["/metrics/hotspot/node/max_over_mean"];
+    const bool unavoidable = design.nodes_per_shard == 1 &&
+                             kBalanced * design.metrics["/metrics/hotspot/node/lower_bound"] >
+                                 design.metrics["/metrics/hotspot/node/max_over_mean"];
     if (const std::string uneven = uneven_domains_phrase(design.metrics); !uneven.empty()) {
       causes.push_back(uneven + " (/cluster/topology)");
     } else if (!skewed || !unavoidable) {

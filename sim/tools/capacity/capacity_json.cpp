@@ -144,6 +144,8 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
     if (!c.broken_limits.empty()) design["broken_limits"] = c.broken_limits;
     if (options.rate) design["sized"] = sizing.json_of(c);
   }
+  if (!config.text.empty()) all["config"] = Json::parse(config.text, nullptr, false);
+  all["set"] = config.set;
   all["challenges"] = config.challenges;
   all["omitted_challenges"] = config.omitted_challenges;
   all["impossible_challenges"] = config.notes.impossible_challenges;

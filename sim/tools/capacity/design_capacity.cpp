@@ -290,9 +290,9 @@ void DesignCapacity::describe_limit(const Bracket& found) {
   c.limit = {passed.load};
   c.metrics = *passed.metrics;
   c.runs.push_back({.metrics = harms_at(passed)});
-  c.hottest_utilisation = c.metrics[kMaxUtilization];
+  c.hottest_utilisation = c.metrics[kMaxCpu];
   c.mean_utilisation = c.metrics["/metrics/hotspot/node/mean"];
-  c.live_utilization = c.metrics[kMeanUtilization];
+  c.live_utilization = c.metrics[kMeanCpu];
   if (options_.rate) c.nodes = static_cast<std::uint32_t>(passed.load);
   describe_load_margin(passed);
   if (config_.challenges.size() + config_.omitted_challenges.size() <= 1)

@@ -25,7 +25,6 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/runs/summarize_run.h"
 #include "sim/tools/runs/trials.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/search/design_throughput.h"
@@ -33,6 +32,7 @@
 #include "sim/tools/settings/top_settings.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/stored/migrate.h"
+#include "sim/tools/summary/summarize_run.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/command_cost.h"
 #include "sim/tools/sweep/design_summaries.h"
@@ -163,7 +163,7 @@ class ConfigRun {
                       .batches = finished.batches(),
                       .events = static_cast<double>(finished.events)});
       measure_max_throughput_if_requested(config_, 0, runs[0]);
-      finished.carried_per_s = runs[0].max_throughputs;
+      finished.max_throughputs = runs[0].max_throughputs;
       finished.throughput = runs[0].throughput;
       finished.summary = runs[0].summary = summarize_run(runs[0], finished.config, slo);
       assessment = assess(config_, runs, {.objective = slo}, warnings_);

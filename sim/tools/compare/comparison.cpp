@@ -117,9 +117,8 @@ bool is_placement_strategy_metric(const std::string& metric) {
 /// Every sweep's summary.json has these metrics, so its result files need not be read.
 bool is_compared_by_default(const std::string& metric) {
   return metric.ends_with("/latency_us/p99") || metric.ends_with("/latency_us/p50") ||
-         metric.ends_with("/failed/total") || metric == kImbalanceOfAllNodes ||
-         metric == kMaxUtilization || metric == kDataMoved || metric == kMaxThroughput ||
-         is_placement_strategy_metric(metric);
+         metric.ends_with("/failed/total") || metric == kImbalanceOfAllNodes || metric == kMaxCpu ||
+         metric == kDataMoved || metric == kMaxThroughput || is_placement_strategy_metric(metric);
 }
 
 /// Two single runs without batch means give a difference no confidence interval.
@@ -220,8 +219,8 @@ class BaselineComparer {
       for (const std::string& metric : limited_) append_unique(metrics, metric);
       for (const std::string& metric : metrics) {
         const bool limited = std::ranges::contains(limited_, metric);
-        const bool added = (adds_imbalance && metric == kImbalance) ||
-                           (adds_demand && (metric == kDemandImbalance || metric == kPeakDemand));
+        const bool added =
+            (adds_imbalance && metric == kImbalance) || (adds_demand && metric == kPeakDemand);
         if (!limited && !added && !is_compared_by_default(metric)) continue;
         std::optional<Change> change = metric_change(result_index, p.values, metric);
         if (!change || (change->before.value == 0 && change->after.value == 0 && !limited))
@@ -230,7 +229,7 @@ class BaselineComparer {
       }
       // The released rows of a point come first.
       std::stable_partition(c.changes.begin() + first, c.changes.end(),
-                            [](const Change& change) { return change.metric != kMaxUtilization; });
+                            [](const Change& change) { return change.metric != kMaxCpu; });
     }
     test_significance(result_index, c.changes);
     for (const ChangeLimit& limit : limits_) check_regression_threshold(limit, result_index, c);
@@ -288,8 +287,8 @@ class BaselineComparer {
   /// so the error rate replaces it.
   Change error_change_if_latency_infinite(std::size_t result_index, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
-    const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
-    return metric_change(result_index, c.point, latency + "/never_fraction").value_or(c);
+    const std::string requests = c.metric.substr(0, c.metric.rfind("/latency_us/"));
+    return metric_change(result_index, c.point, requests + "/error_fraction").value_or(c);
   }
 
   /// Whether the error rate at a point rises from a usual one to over ten times that. No choice of
@@ -389,15 +388,12 @@ class BaselineComparer {
                          : fmt::format("the {} common seeds are paired", common_seeds_));
   }
 
-  /// A capped imbalance is comparable only with that of utilization.
   bool has_excess_demand() const {
-    const auto is_capped = [](const StoredResults& result) {
-      return std::ranges::any_of(result.runs, is_imbalance_capped, &RunRecord::metrics);
-    };
-    return std::ranges::none_of(results_, is_capped) &&
-           std::ranges::any_of(points_, [](const std::vector<PointRuns>& points) {
-             return displayed_metric(points, kImbalance) == kDemandImbalance;
-           });
+    return std::ranges::any_of(results_, [](const StoredResults& result) {
+      return std::ranges::any_of(result.runs, [](const RunRecord& run) {
+        return run.metrics.find(kPeakDemand).value_or(0) > 1;
+      });
+    });
   }
 
   bool has_idle_nodes() const {

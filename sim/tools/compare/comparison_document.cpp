@@ -63,10 +63,8 @@ TableCell relative_change_cell(const Change& change) {
 std::string format_change_line(const Change& change, const ComparedResult& compared) {
   // Imbalances need different labels if several are compared.
   std::vector<std::string> metrics{change.metric};
-  for (const char* imbalance : {kImbalance, kDemandImbalance}) {
-    if (std::ranges::contains(compared.changes, imbalance, &Change::metric))
-      append_unique(metrics, std::string{imbalance});
-  }
+  if (std::ranges::contains(compared.changes, kImbalance, &Change::metric))
+    append_unique(metrics, std::string{kImbalance});
   const std::string relative = relative_change_text(change);
   return fmt::format("{}{} {} to {}{}", point_prefix(change.point), column_headings(metrics)[0],
                      format_table_value(change.metric, change.before.value),

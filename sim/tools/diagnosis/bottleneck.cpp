@@ -118,11 +118,11 @@ class BottleneckDiagnoser {
   }
 
   /// Several nodes may be saturated, so the longest waits need not be at the most overloaded one.
-  std::string busier_node_clause(std::uint32_t node) const {
-    const double busiest = m_[kBusiestNode];
-    if (busiest == node || max_cpu_ <= kSaturated || m_.needs().demand[ResourceKind::cpu] <= 1)
-      return {};
-    return fmt::format("; node {:.0f} has the highest demand", busiest);
+  std::string loaded_node_clause(std::uint32_t node, double utilization) const {
+    if (max_cpu_ > 1 && utilization > kLimitingUtilization)
+      return fmt::format("node {:.0f} needs {} of its CPU", m_[kBusiestNode],
+                         format_percent(max_cpu_));
+    return fmt::format("node {} at {} CPU", node, format_percent(utilization));
   }
 
   bool is_disk_saturated() const {
@@ -426,13 +426,11 @@ class BottleneckDiagnoser {
           Bottleneck::hot_core, fmt::format("hot core at {} utilization", format_percent(core_)),
           more_cores_do_not_help() + " a hot key; a cache, salting or a finer partition key do."};
     }
-    const double mean_cpu = m_[kMeanUtilization];
+    const double mean_cpu = m_[kMeanCpu];
     const bool by_shard = m_[kNodesPerShard] > 1;
     const auto on_node = [&](Bottleneck what, const std::string& cause, const char* advice) {
       return Finding{
-          what,
-          fmt::format("{}: node {} at {} CPU{}", cause, wait.node.value_or(0),
-                      format_percent(wait.node_cpu), busier_node_clause(wait.node.value_or(0))),
+          what, cause + ": " + loaded_node_clause(wait.node.value_or(0), wait.node_cpu),
           fmt::format("Mean CPU{} is {}. {}", by_shard ? " of each shard's busiest node" : "",
                       format_percent(mean_cpu), advice)};
     };
@@ -477,11 +475,10 @@ class BottleneckDiagnoser {
   Finding diagnose_largest_tail_latency_component() const {
     const std::string& part = largest_.name;
     if (part == "queue" || (has_high_error_rate() && max_cpu_ > kLimitingUtilization)) {
-      return diagnose_wait(
-          {.cause = is_disk_saturated() ? WaitCause::disk : WaitCause::cpu,
-           .at_router = routers_ > max_cpu_,
-           .node = static_cast<std::uint32_t>(m_.value_or("/metrics/hotspot/node/hottest/0/id", 0)),
-           .node_cpu = max_cpu_});
+      return diagnose_wait({.cause = is_disk_saturated() ? WaitCause::disk : WaitCause::cpu,
+                            .at_router = routers_ > max_cpu_,
+                            .node = static_cast<std::uint32_t>(m_.value_or(kBusiestNode, 0)),
+                            .node_cpu = max_cpu_});
     }
     if (part == "lock") return diagnose_lock_wait();
     if (has_high_error_rate() && scenario_.has_node_failures())
@@ -520,7 +517,7 @@ class BottleneckDiagnoser {
   const Scenario& scenario_;
   const double offered_{m_["/metrics/requests/offered"]};
   const double failed_{error_rate_of_cause("total")};
-  const double max_cpu_{m_[kMaxUtilization]};
+  const double max_cpu_{m_[kMaxCpu]};
   const double consumer_{m_[kMaxConsumerUtilization]};
   const double core_{m_.value_or(kMaxCoreUtilization, 0)};
   const double lock_{m_.value_or(kMaxLockUtilization, 0)};

@@ -27,7 +27,7 @@ Diagnosis diagnose_cache_cpu(const MetricValues& run) {
       .what = Bottleneck::routers,
       .cause = fmt::format("{} at {} CPU", is_hot ? "the most loaded cache" : "caches",
                            format_percent(run[kMaxCacheUtilization])),
-      .details = fmt::format("Max CPU of the nodes is {}. {}", format_percent(run[kMaxUtilization]),
+      .details = fmt::format("Max CPU of the nodes is {}. {}", format_percent(run[kMaxCpu]),
                              is_hot ? "Add cores (/store/caches/cores); more caches do not divide "
                                       "a key that is routed to one."
                                     : "Add caches (/store/caches/count) or cores.")};
@@ -68,7 +68,7 @@ std::string describe_cache_use(const MetricValues& run) {
 std::optional<Diagnosis> diagnose_saturated_caches(const MetricValues& run) {
   const double cpu = run.value_or(kMaxCacheUtilization, 0);
   const double network = run.value_or(kCacheInterfaceUtilization, 0);
-  if (std::max(cpu, network) <= std::max(kLimitingUtilization, run[kMaxUtilization])) return {};
+  if (std::max(cpu, network) <= std::max(kLimitingUtilization, run[kMaxCpu])) return {};
   return cpu >= network ? diagnose_cache_cpu(run) : diagnose_cache_interface(run);
 }
 

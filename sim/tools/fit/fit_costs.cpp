@@ -333,7 +333,7 @@ SimulatedCosts simulate_node_latency(const CalibratedCosts& costs, std::uint32_t
                       .p90 = latency("p90"),
                       .p99 = latency("p99"),
                       .p999 = latency("p999")},
-          .busy = metrics["/metrics/hotspot/node/mean"]};
+          .busy = metrics["/metrics/hotspot/served/mean"]};
 }
 
 Document write_calibrated_config(const CostChoices& choices, const Registries& registries) {
@@ -380,9 +380,9 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
     doc.warning(warning).blank_line();
   if (!choices.quiet && !choices.rate && !costs.by_latency) {
     const MetricValues run = simulate(*config.first, {}).metrics;
-    doc.text(fmt::format("CPU utilization at {}: {} simulated, {} measured",
-                         format_rate(costs.rate), format_percent(run["/metrics/hotspot/node/mean"]),
-                         format_percent(costs.most_busy)));
+    doc.text(fmt::format(
+        "CPU utilization at {}: {} simulated, {} measured", format_rate(costs.rate),
+        format_percent(run["/metrics/hotspot/served/mean"]), format_percent(costs.most_busy)));
   }
   doc.summary(fmt::format("Wrote {}: one node with these costs", choices.config))
       .verbatim("  shardsim run " + quote_for_shell(choices.config))

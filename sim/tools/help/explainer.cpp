@@ -44,7 +44,7 @@ std::vector<FieldRow> distinct_setting_rows(std::vector<FieldRow> rows) {
   return rows;
 }
 
-/// Whether `pointer` contains the whole segments `part`, such as "/best" or "/node/best".
+/// Whether `pointer` contains the whole segments `part`, such as "/max" or "/node/max".
 bool contains_path_segments(const std::string& pointer, std::string_view part) {
   return (pointer + "/").contains(std::string{part} + "/");
 }

@@ -47,11 +47,11 @@ std::vector<GlossaryEntry> terms_and_labels() {
        "Requests per second. A config sets the offered rate, and `capacity` finds the max "
        "throughput.",
        {"/workload/arrivals/rate", "/metrics/requests/offered_per_s",
-        "/metrics/hotspot/carried_per_s"}},
+        "/metrics/hotspot/max_throughput_per_s"}},
       {{"saturation"},
        "100% utilization of a resource, whose queue then grows. The request rate at that point is "
        "the max throughput.",
-       {"/metrics/hotspot/node/max", "/metrics/hotspot/carried_per_s"}},
+       {"/metrics/hotspot/node/max", "/metrics/hotspot/max_throughput_per_s"}},
       {{"shard", "sharding"},
        "Splitting the data into partitions (shards) and placing them on nodes. `list placements` "
        "shows the strategies.",
@@ -62,7 +62,7 @@ std::vector<GlossaryEntry> terms_and_labels() {
         "/metrics/rebalance/keys_moved_over_all"}},
       {{"warning", "doubts"},
        "A likely mistake in a valid config. `check` lists warnings, and results store them as "
-       "`doubts`.",
+       "`warnings`.",
        {"/accept"}},
       {{"within", "±", "confidence interval"},
        "The half-width of the 95% confidence interval of a mean. More seeds narrow it.",

@@ -17,7 +17,7 @@ namespace shardsim {
 
 namespace {
 
-constexpr const char* kNodeLoads = "/metrics/hotspot/node/loads";
+constexpr const char* kNodeLoads = "/metrics/hotspot/served/loads";
 
 /// A bar of the chart: the requests above the previous bar, up to `up_to` microseconds.
 struct LatencyBar {
@@ -258,7 +258,7 @@ std::vector<LoadBar> node_load_bars(std::vector<double> loads, bool by_node_id) 
 
 std::string utilization_chart(const MetricValues& metrics, const Terminal& terminal) {
   const std::vector<LoadBar> bars = node_load_bars(
-      metrics.number_list(kNodeLoads), metrics.text("/metrics/hotspot/node/loads_by") == "id");
+      metrics.number_list(kNodeLoads), metrics.text("/metrics/hotspot/served/loads_by") == "id");
   if (bars.empty()) return {};
   std::size_t label = 0;
   for (const LoadBar& b : bars) label = std::max(label, b.label.size());

@@ -71,6 +71,9 @@ constexpr auto kTerminalHeadings = std::to_array<std::pair<std::string_view, std
     {"/metrics/hotspot/node/hottest/0/load", "max CPU"},
     {"/metrics/hotspot/node_requests/max_over_mean", "request imbalance"},
     {"/metrics/hotspot/node_requests/mean", "requests per node"},
+    {"/metrics/hotspot/served/max", "max CPU utilization"},
+    {"/metrics/hotspot/served/max_over_mean", "max/mean of utilization"},
+    {"/metrics/hotspot/served/mean", "mean CPU utilization"},
     {"/metrics/hotspot/storage/max", "max storage"},
     {"/metrics/hotspot/storage/max_over_mean", "storage imbalance"},
     {"/metrics/requests/failed/total", "failed requests"},
@@ -187,7 +190,7 @@ std::string operation_of_metric(std::string_view metric_pointer) {
 }
 
 std::string operation_error_rate(std::string_view operation) {
-  return fmt::format("/metrics/ops/{}/latency_us/never_fraction", operation);
+  return fmt::format("/metrics/ops/{}/error_fraction", operation);
 }
 
 bool is_error_rate(std::string_view metric_pointer) {
@@ -252,9 +255,6 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
     if (needed && !entry.empty()) headings[i] += fmt::format(" ({})", entry);
     if (pointers[i] == kImbalanceOfAllNodes && std::ranges::contains(pointers, kImbalance))
       headings[i] = "max/mean with idle nodes";
-    if ((pointers[i] == kImbalanceOfAllNodes || pointers[i] == kImbalance) &&
-        std::ranges::contains(pointers, kDemandImbalance))
-      headings[i] = "max/mean of utilization";
   }
   const auto rename_equal_headings = [&](const auto& rename) {
     const std::vector<std::string> before = headings;

@@ -98,7 +98,7 @@ ChallengeOutcome outcome_of(const MetricValues& metrics, std::span<const Expecta
   for (const FailedCheck& failed : verdict.failed) outcome.verdict.failures.push_back(failed.check);
   if (!verdict.holds()) {
     outcome.verdict.failure = verdict.failed[0].check;
-    outcome.verdict.cell = verdict.failed[0].brief;
+    outcome.verdict.brief_reason = verdict.failed[0].brief;
   }
   for (const LimitUse& use : seen.limits) {
     if (!use.kind().space.empty())

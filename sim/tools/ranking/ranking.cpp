@@ -346,8 +346,8 @@ class DesignRanker {
     }
     for (const MetricName& m : background_work_metrics()) metrics.push_back(m.pointer);
     for (const Expectation& part : r_.criteria.objective) metrics.push_back(slo_metric(part));
-    metrics.insert(metrics.end(), {r_.metric, kMeanStoredBytes, kMaxUtilization,
-                                   kMaxCoreUtilization, kMaxLockUtilization});
+    metrics.insert(metrics.end(), {r_.metric, kMeanStoredBytes, kMaxCpu, kMaxCoreUtilization,
+                                   kMaxLockUtilization});
     const auto same = [](double a, double b) { return a == b || (std::isnan(a) && std::isnan(b)); };
     return std::ranges::all_of(metrics, [&](const std::string& metric) {
       const std::vector<double> first = r_.points[designs[0]].series(metric).values;

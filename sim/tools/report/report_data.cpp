@@ -21,12 +21,12 @@
 #include "sim/tools/report/report_run.h"
 #include "sim/tools/report/report_scorecard.h"
 #include "sim/tools/report/report_section.h"
-#include "sim/tools/runs/event_effects.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/stored/migrate.h"
+#include "sim/tools/summary/event_effects.h"
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/sweep_files.h"
@@ -58,7 +58,7 @@ struct SectionRuns {
   void merge(SectionRuns other) {
     summary.erase("facts");  // the ranking states the harms of all
     summary.erase("event_effects");
-    for (const char* list : {"doubts", "not_modeled"}) {
+    for (const char* list : {"warnings", "not_modeled"}) {
       for (const Json& entry : other.summary.value(list, Json::array())) {
         if (std::count(summary[list].begin(), summary[list].end(), entry) == 0)
           summary[list].push_back(entry);
@@ -80,7 +80,7 @@ struct SectionRuns {
     for (const auto& entry : known.items()) {
       std::erase_if(metrics, [&](const std::string& metric) {
         return metric == entry.key() ||
-               (metric == kDemandImbalance && metric_label(entry.key()) == metric_label(metric) &&
+               (metric == kImbalance && metric_label(entry.key()) == metric_label(metric) &&
                 displayed_metric(group_by_point(runs), entry.key()) == entry.key());
       });
     }
@@ -506,7 +506,7 @@ class ReportReader {
     const Json& config = result.json->at("config");
     Json summary = answer_and_facts(result);
     const std::string answer = summary["answer"];
-    summary["doubts"] = stored_warnings_json(*result.json);
+    summary["warnings"] = stored_warnings_json(*result.json);
     for (const char* name : {"name", "question", "expect"}) summary[name] = result.json->at(name);
     if (const auto setup = "/run/setup"_json_pointer; result.json->contains(setup))
       summary["setup"] = result.json->at(setup);

@@ -16,7 +16,7 @@
 #include "sim/scenario/scenario.h"
 #include "sim/tools/diagnosis/bottleneck.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/runs/event_effects.h"
+#include "sim/tools/summary/event_effects.h"
 #include "sim/tools/values/metric_values.h"
 #include "sim/tools/values/selection.h"
 
@@ -114,16 +114,10 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
   if (!metrics.contains(at)) return node_load_chart_if_single_strategy(metrics);
   if (!metrics.at(at).contains("loads")) return {};
   const Json& node = metrics.at(at);
-  // An overloaded run's utilization stops at 100%, so its demand replaces it.
-  const bool is_of_demand = metrics.contains("/demand/node"_json_pointer);
-  const Json& shown = is_of_demand ? metrics.at("demand").at("node") : node;
-  const double mean =
-      number_of_json(is_of_demand ? metrics.at("/demand/resources/cpu/mean"_json_pointer)
-                                  : node.at("mean"))
-          .value_or(NAN);
-  const bool quantiles = shown.at("loads_by") == "quantile";
+  const double mean = number_of_json(node.at("mean")).value_or(NAN);
+  const bool quantiles = node.at("loads_by") == "quantile";
   std::vector<std::pair<double, std::size_t>> nodes;  // load and id
-  for (const Json& load : shown.at("loads")) {
+  for (const Json& load : node.at("loads")) {
     const double times = number_of_json(load).value_or(NAN) / mean;
     nodes.emplace_back(std::isfinite(times) ? std::round(times * 1e4) / 1e4 : NAN, nodes.size());
   }
@@ -132,11 +126,11 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
   std::ranges::stable_sort(nodes, std::greater{}, [](const auto& n) { return n.first; });
   Json all{{"loads", Json::array()},
            {"quantiles", quantiles},
-           {"best", node.at("best")},
-           {"chance", node.at("chance")}};
+           {"best", node.at("lower_bound")},
+           {"chance", node.at("random_hash")}};
   for (const auto& [load, number] : nodes) all["loads"].push_back(load);
   if (!quantiles) {
-    const std::vector<std::string> domains = failure_domain_names(config, shown.at("loads").size());
+    const std::vector<std::string> domains = failure_domain_names(config, node.at("loads").size());
     for (const auto& [load, number] : nodes) {
       all["ids"].push_back(number);
       if (!domains.empty()) all["places"].push_back(domains[number]);
@@ -144,13 +138,11 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
     all["down"] = nodes_downed_by_events(config, domains);
   }
   if (const Json::json_pointer serving{"/hotspot/serving_nodes"}; metrics.contains(serving)) {
-    all["serving"] = {
-        {"count", metrics.at(serving).at("count")},
-        {"imbalance",
-         metrics.at(is_of_demand ? "/demand"_json_pointer : serving).at("max_over_mean")},
-        {"shards", metrics.contains("/hotspot/shards"_json_pointer)}};
+    all["serving"] = {{"count", metrics.at(serving).at("count")},
+                      {"imbalance", metrics.at(serving).at("max_over_mean")},
+                      {"shards", metrics.contains("/hotspot/shards"_json_pointer)}};
   }
-  if (is_of_demand) all["demand"] = metrics.at("demand").at("max_over_mean");
+  if (quantiles) all["demand"] = node.at("max_over_mean");
   if (const auto slow = find_slow_node(metrics); slow && has_slow_nodes(config)) {
     all["slow"] = {{"id", slow->id}, {"times", slow->times}};
   }
@@ -163,7 +155,7 @@ Json timeline_chart_data(const Json& metrics) {
   for (const char* column : {"interval_s", "start_s", "completed", "failed", "p99_us"}) {
     shown[column] = metrics.at("timeline").at(column);
   }
-  for (const char* column : {"max_utilisation", "moved_bytes"}) {
+  for (const char* column : {"max_utilisation", "moved_bytes", "unfinished"}) {
     if (metrics.at("timeline").contains(column)) shown[column] = metrics.at("timeline")[column];
   }
   if (const Json& timeline = metrics.at("timeline"); timeline.contains("cache"))

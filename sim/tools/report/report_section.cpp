@@ -150,8 +150,8 @@ Json design_capacity_estimates_json(const Json& design, const std::string& metri
        estimate(limit.at("value"), low < json_number_member(limit, "value") && metric != "nodes"
                                        ? (high - low) / 2
                                        : NAN)},
-      {kMaxUtilization, estimate(design.value("hottest_utilisation", Json{}))},
-      {kMeanUtilization,
+      {kMaxCpu, estimate(design.value("hottest_utilisation", Json{}))},
+      {kMeanCpu,
        estimate(design.value("live_utilisation", design.value("mean_utilisation", Json{})))}};
   for (const auto& [member, name] :
        {std::pair{"load_margin", "load margin"}, {"headroom", "headroom"}}) {
@@ -191,13 +191,14 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
                     const std::vector<Json>& charts, std::span<const Expectation> slo) {
   Json section = Json::object();
   for (const char* name : {"name", "question", "answer"}) section[name] = summary.at(name);
-  for (const char* name : {"expect", "doubts"}) section[name] = summary.value(name, Json::array());
+  for (const char* name : {"expect", "warnings"})
+    section[name] = summary.value(name, Json::array());
   for (const char* name : {"setup", "ranking", "decision", "sharding", "not_modeled", "facts",
                            "event_effects", "scorecards"}) {
     if (summary.contains(name)) section[name] = summary[name];
   }
   if (summary.contains("assessment")) {
-    section["doubts"] = summary["assessment"].at("warnings");
+    section["warnings"] = summary["assessment"].at("warnings");
     if (const Json& omissions = summary["assessment"].at("not_modeled"); !omissions.empty())
       section["not_modeled"] = omissions;
   }
@@ -205,7 +206,7 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
     return is_imbalance_capped(run.metrics) && !run.metrics.find(kPeakDemand);
   };
   if (std::ranges::any_of(runs, is_capped_without_demand)) {
-    section["doubts"].push_back(
+    section["warnings"].push_back(
         {{"setting", "imbalance"},
          {"text",
           "it is capped where nodes are saturated, since these results have no demand; "
@@ -261,7 +262,7 @@ Json capacity_report_section(const Json& capacity) {
     const Json& design = capacity["strategies"][i];
     if (design.contains("sized")) section["points"][i]["sized"] = design["sized"];
     if (design.contains("error"))
-      section["doubts"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
+      section["warnings"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
   }
   const auto slo = capacity.at("objective").get<std::vector<std::string>>();
   section["source"] = slo.empty() ? "No SLO: the limit is the saturation point."

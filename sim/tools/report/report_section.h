@@ -8,7 +8,7 @@
 #include "sim/tools/summary/ranking_summary.h"
 
 // A section of a report answers one question. It is built from a `summary`: JSON with the members
-// name, question, answer, expect, doubts, compared and ranking of a sweep's summary.json.
+// name, question, answer, expect, warnings, compared and ranking of a sweep's summary.json.
 
 namespace shardsim {
 

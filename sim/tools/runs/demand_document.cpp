@@ -67,7 +67,7 @@ std::string cpu_split_text(const MetricValues& run) {
 }  // namespace
 
 std::string imbalance_text(const MetricValues& run) {
-  const std::string text = format_table_value(kImbalance, run[kDemandImbalance]);
+  const std::string text = format_table_value(kImbalance, run[kImbalance]);
   if (is_imbalance_capped(run)) return text + " (capped)";
   return run.needs().bound == DemandBound::upper ? "<" + text : text;
 }

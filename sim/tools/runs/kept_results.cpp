@@ -111,7 +111,7 @@ std::string result_identity(std::string_view text) {
   const auto config = nlohmann::ordered_json::parse(member("config"), nullptr, false);
   return hash_of_text(fmt::format("{}{}{}{}", member("model"),
                                   config.is_discarded() ? member("config") : json_text(config),
-                                  member("metrics_hash"), member("carried_per_s")));
+                                  member("metrics_hash"), member("max_throughput_per_s")));
 }
 
 std::set<std::string> result_files_in_summary(std::string_view summary) {

@@ -16,7 +16,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/assessment/not_modeled.h"
-#include "sim/tools/runs/summarize_run.h"
+#include "sim/tools/summary/summarize_run.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
@@ -68,15 +68,16 @@ constexpr std::string_view kResultSchema =
     "requests": {"type": "integer", "description": "Requests that were simulated and counted."},
     "error": {"type": "object", "description": "By metric: the half-width of its 95% confidence )"
     R"(interval, relative to its value; null if it cannot be estimated."}}},
-  "carried_per_s": {"type": "array", "items": {"type": ["number", "null"]},
+  "max_throughput_per_s": {"type": "array", "items": {"type": ["number", "null"]},
     "description": "Max throughput in ops/s, if additional runs measured it: under the run's own )"
     R"(seed, then under further seeds."},
-  "max_throughput": {"type": "object", "description": "What the first of carried_per_s rests on.",
+  "max_throughput": {"type": "object", "description": "What the first of max_throughput_per_s rests on.",
     "properties": {
     "basis": {"enum": ["estimate", "confirmed", "searched"]},
     "bottleneck": {"type": "string", "description": "The resource with the highest demand."},
     "burst_of": {"type": "string", "description":
       "The operation whose rare requests cause the errors that set the limit, if they do."},
+    "requests_per_op": {"type": "number", "description": "Present if writes are batched."},
     "omits_events": {"type": "boolean", "description": "It is without the events and faults."},
     "p99_us_without_events": {"description": "Of the configured run; it chooses the metric."},
     "standard_error": {"type": "number", "description": "Of that demand, relative to it."},
@@ -88,7 +89,7 @@ constexpr std::string_view kResultSchema =
     "passed": {"type": "boolean"},
     "metric": {"type": "string", "description": "A JSON pointer into the result."}}}},
   "answer": {"type": "string", "description": "The config's answer, or else the run's summary."},
-  "doubts": {"type": "array", "description": "Warnings about the config.",
+  "warnings": {"type": "array", "description": "Warnings about the config.",
     "items": {"type": "object", "required": ["setting", "text", "point"], "properties": {
     "setting": {"type": "string", "description": "A JSON pointer into the config."},
     "text": {"type": "string", "description": "The problem and a suggested fix."},
@@ -196,7 +197,7 @@ std::shared_ptr<const ResultSummary> summary_of(const Result& result) {
   if (result.summary) return result.summary;
   return summarize_run({.status = RunStatus::ok,
                         .metrics = MetricValues{result.metrics},
-                        .max_throughputs = result.carried_per_s,
+                        .max_throughputs = result.max_throughputs,
                         .throughput = result.throughput},
                        result.config, {});
 }
@@ -215,7 +216,7 @@ std::string result_text(const Result& r) {
   Json verdicts = Json::array();
   for (const Verdict& v : r.expect) verdicts.push_back(verdict_json(v));
   Json max_throughputs = Json::array();
-  for (const double rate : r.carried_per_s) max_throughputs.push_back(json_of_number(rate));
+  for (const double rate : r.max_throughputs) max_throughputs.push_back(json_of_number(rate));
   const double speed = r.wall_s > 0 ? static_cast<double>(r.events) / r.wall_s : 0;
   Json run{{"wall_s", r.wall_s},
            {"events", r.events},
@@ -235,7 +236,7 @@ std::string result_text(const Result& r) {
       "\"model\": {},\n\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
-      "{}{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}{}{}\"run\": {}\n}}\n",
+      "{}{}{}{}\"expect\": {},\n{}\"warnings\": {},\n{}{}{}\"run\": {}\n}}\n",
       kStoredFormat,
       summary ? fmt::format("\"summary\": {},\n\"bounds\": {},\n", summary_text(*summary),
                             bounds_text(*summary))
@@ -244,8 +245,9 @@ std::string result_text(const Result& r) {
       r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.demand.empty() ? "" : fmt::format("\"demand\": {},\n", r.demand),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
-      max_throughputs.empty() ? ""
-                              : fmt::format("\"carried_per_s\": {},\n", json_text(max_throughputs)),
+      max_throughputs.empty()
+          ? ""
+          : fmt::format("\"max_throughput_per_s\": {},\n", json_text(max_throughputs)),
       r.throughput
           ? fmt::format("\"max_throughput\": {},\n", measured_throughput_json(*r.throughput))
           : "",

@@ -36,7 +36,7 @@ struct Result {
   RunMetrics metrics;
   /// Max throughput in ops/s, if additional runs measured it: under the run's own seed, then under
   /// further seeds.
-  std::vector<double> carried_per_s{};
+  std::vector<double> max_throughputs{};
   std::vector<Verdict> expect;
   std::string answer{};                   ///< the summary text; empty for a sweep point
   std::vector<ConfigWarning> warnings{};  ///< a sweep has them in its summary instead

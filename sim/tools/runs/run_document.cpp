@@ -17,10 +17,10 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/judged_runs.h"
 #include "sim/tools/runs/demand_document.h"
-#include "sim/tools/runs/event_effects.h"
 #include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/summary/event_effects.h"
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/result_summary.h"
@@ -34,8 +34,8 @@ using Json = nlohmann::ordered_json;
 /// "79.0% over 1.00s"; empty for a steady run, whose peak is noise.
 std::string peak_cpu_text(const Result& result, const MetricValues& m) {
   const double peak = m[kPeakUtilization];
-  if (std::isnan(peak) || !(is_distinct_peak(peak, m[kMaxUtilization]) ||
-                            changes_during_run(Json::parse(result.config))))
+  if (std::isnan(peak) ||
+      !(is_distinct_peak(peak, m[kMaxCpu]) || changes_during_run(Json::parse(result.config))))
     return {};
   return format_percent(peak) + " over " + format_duration(m["/metrics/hotspot/peak/interval_s"]);
 }
@@ -140,10 +140,8 @@ class RunFormatter {
       const auto cell = [&](const char* which) {
         return latency_cell(op + "/latency_us/" + which);
       };
-      const double failed = m_[op + "/failed/total"] / m_[op + "/offered"];
       table.rows.push_back({name, readable_count(m_[op + "/offered_per_s"]), cell("p50"),
-                            cell("p99"), cell("p999"),
-                            format_percent(m_.value_or(op + "/latency_us/never_fraction", failed)),
+                            cell("p99"), cell("p999"), format_percent(m_[op + "/error_fraction"]),
                             format_percent(m_[busiest_node_share_metric(name)])});
     }
     write_operation_rows(table);
@@ -184,11 +182,11 @@ class RunFormatter {
     const std::string counted = all_serve  ? ""
                                 : by_shard ? " of each shard's busiest node"
                                            : " of " + format_counted_noun(serving, "serving node");
-    doc_.value("CPU by node", fmt::format("{}mean {}{}, max {} (node {:.0f})",
-                                          options_.utf8 ? utilization_sparkline(m_) + " " : "",
-                                          format_percent(m_[kMeanUtilization]), counted,
-                                          format_percent(m_[kMaxUtilization]),
-                                          summary_[SummaryField::busiest_node]));
+    doc_.value("CPU by node",
+               fmt::format("{}mean {}{}, max {} (node {:.0f})",
+                           options_.utf8 ? utilization_sparkline(m_) + " " : "",
+                           format_percent(m_[kMeanCpu]), counted, format_percent(m_[kMaxCpu]),
+                           summary_[SummaryField::busiest_node]));
     if (const std::string peak = peak_cpu_text(result_, m_); !peak.empty()) {
       const double from_s = m_["/metrics/hotspot/peak/from_s"];
       doc_.value("Peak CPU", fmt::format("{} from {} (node {:.0f})", peak,
@@ -212,7 +210,7 @@ class RunFormatter {
     // The baselines are computed for all nodes.
     std::vector<std::string> baselines;
     for (const auto& [label, value] :
-         {std::pair{"random hash", m_["/metrics/hotspot/node/chance"]},
+         {std::pair{"random hash", m_["/metrics/hotspot/node/random_hash"]},
           {"lower bound", summary_[SummaryField::load_imbalance_lower_bound]}}) {
       if (!all_serve || !std::isfinite(value)) continue;
       baselines.push_back(fmt::format("{} {}", label, format_table_value(kImbalance, value)));
@@ -364,7 +362,7 @@ class RunFormatter {
   /// The progress of one rebalancing operation, and its estimated duration if it is unfinished.
   std::string describe_rebalancing(const std::string& op) const {
     const double planned = m_[op + "/planned_bytes"];
-    const double moved = m_[op + "/moved_bytes"];
+    const double moved = m_[op + "/sent_bytes"];
     const double ideal = m_[op + "/least_fraction"];
     std::string text = fmt::format("{}: {} of the data", m_.text(op + "/cause"),
                                    format_percent(m_[op + "/keys_moved_fraction"]));
@@ -381,9 +379,9 @@ class RunFormatter {
                         format_duration(elapsed_s));
     if (const double node = m_[op + "/stopped_by"]; node >= 0)
       return text + fmt::format("; stopped while node {:.0f} is unreachable", node);
-    const double remaining_s = m_[op + "/remaining_s"];
-    if (std::isnan(remaining_s)) return text;
-    return text + fmt::format("; about {} in all", format_duration(elapsed_s + remaining_s));
+    const double whole_s = m_[op + "/duration_s"];
+    if (std::isnan(m_[op + "/remaining_s"]) || !std::isfinite(whole_s)) return text;
+    return text + fmt::format("; about {} in all", format_duration(whole_s));
   }
 
   void write_rebalancing() {
@@ -403,7 +401,7 @@ class RunFormatter {
     };
     if (count > 2) {
       std::string text = format_counted_noun(count, "operation") + " moved " +
-                         readable_bytes(m_["/metrics/rebalance/moved_bytes"]);
+                         readable_bytes(m_["/metrics/rebalance/sent_bytes"]);
       for (std::size_t i = 0; i < listed; ++i) {
         if (m_.json(path(i) + "/finished") == false)
           text += "; unfinished: " + describe_rebalancing(path(i));
@@ -475,7 +473,7 @@ std::string format_run_headline(const Result& result, const MetricValues& m) {
       "Summary: p99 {} at {}, errors {}, {}, imbalance {}",
       format_estimate(kP99, {p99, error * p99}), format_rate(summary[SummaryField::offered]),
       format_percent(summary[SummaryField::errors]),
-      peak.empty() ? "max CPU " + format_percent(m[kMaxUtilization]) : "peak CPU " + peak,
+      peak.empty() ? "max CPU " + format_percent(m[kMaxCpu]) : "peak CPU " + peak,
       imbalance_text(m));
   const bool on_burst = m[kCapacityUtilization] > 1 && m["/metrics/capacity/throttled"] == 0;
   const ResourceNeed load = m.needs().highest_load();
@@ -523,7 +521,7 @@ Document run_summary(const Result& result, std::span<const Expectation> slo, Ver
   std::vector<std::string> also;
   for (const Expectation& part : slo) also.push_back(part.metric);
   RunRecord run{.status = RunStatus::ok, .metrics = MetricValues{result.metrics, also}};
-  if (!result.carried_per_s.empty()) run.metrics.set(kMaxThroughput, result.carried_per_s[0]);
+  if (!result.max_throughputs.empty()) run.metrics.set(kMaxThroughput, result.max_throughputs[0]);
   const std::string headline =
       is_study_result(result) ? "" : format_run_headline(result, run.metrics);
   Document doc =

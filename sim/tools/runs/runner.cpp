@@ -14,8 +14,8 @@
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/runs/summarize_run.h"
 #include "sim/tools/runs/trials.h"
+#include "sim/tools/summary/summarize_run.h"
 
 namespace shardsim {
 
@@ -72,10 +72,6 @@ class StoredRuns {
     if (!stored_hash.empty() && store_.owner->reuse(file, stored_hash)) {
       record = load_cached_run(store_.folder / file, store_.keep);
       record.replaced = !record.cached;
-      // The summary needs this part of the demand, which no migration can derive.
-      if (!store_.read_only && record.metrics.json().contains("requests") &&
-          !record.metrics.json("/metrics/demand").contains("busiest_node"))
-        record = {};
     }
     record.point = config_.points[run].values;
     record.seed = config_.points[run].seed;
@@ -86,10 +82,7 @@ class StoredRuns {
     if (uses_plugin_in_run(run)) store_.owner->withdraw(file);
 
     Result result = with_scenario_of_run(run, [&](Scenario& s) {
-      const RunOptions options{.progress = progress,
-                               .tables = !store_.csv.empty(),
-                               .timed = false,
-                               .measures_excess_demand = true};
+      const RunOptions options{.progress = progress, .tables = !store_.csv.empty(), .timed = false};
       if (store_.trials == nullptr || options.tables || uses_plugin_in_run(run))
         return run_point(s, options);
       return result_of_run(s, store_.trials->run_cell(
@@ -102,7 +95,7 @@ class StoredRuns {
     record.wall_s = result.wall_s;
     finalize_record_and_drop_unused_metrics(run, result.config, record);
     result.summary = record.summary;
-    result.carried_per_s = record.max_throughputs;
+    result.max_throughputs = record.max_throughputs;
     result.throughput = record.throughput;
     result.given = config_.points[run].given;
     result.config_folder = config_.folder_from(store_.folder);
@@ -322,7 +315,6 @@ SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
         options.tables = !store.csv.empty();
         options.threads = effective_thread_count(options_.jobs);
         options.observer = store.observer;
-        options.measures_excess_demand = true;
         result = run_point(*config.first, options);
         record.requests = static_cast<double>(result.requests);
       });

@@ -70,11 +70,11 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/expect/*/text", kStringType, true},
     {"/expect/*/metric", kStringType, true},
     {"/expect/*/passed", kBoolType, true},
-    {"/doubts", kListType},
-    {"/doubts/*", kObjectType},
-    {"/doubts/*/setting", kStringType},
-    {"/doubts/*/text", kStringType},
-    {"/doubts/*/point", kObjectType, true},
+    {"/warnings", kListType},
+    {"/warnings/*", kObjectType},
+    {"/warnings/*/setting", kStringType},
+    {"/warnings/*/text", kStringType},
+    {"/warnings/*/point", kObjectType, true},
     {"/assessment", kObjectType},
     {"/assessment/warnings", kListType, true},
     {"/assessment/warnings/*", kObjectType},
@@ -144,7 +144,7 @@ Json parse_stored_json(const std::string& text, const std::string& path, bool is
 
 void read_max_throughput(const Json& result, RunRecord& run) {
   run.throughput = measured_throughput_in(result);
-  for (const Json& rate : result.value("carried_per_s", Json::array()))
+  for (const Json& rate : result.value("max_throughput_per_s", Json::array()))
     run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
 }
 

@@ -65,7 +65,7 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
   RunOptions with_metrics = options;
   with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
   with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
-  with_metrics.measures_excess_demand = std::ranges::any_of(extra_metrics, is_demand_metric);
+  with_metrics.measures_excess_demand = std::ranges::any_of(extra_metrics, is_excess_demand_metric);
   return record_of_run(scenario, run_scenario(scenario, with_metrics), extra_metrics);
 }
 

@@ -37,11 +37,11 @@ bool fails_on_any_cluster(const LoadOutcome& failed, const Spare& spare) {
   // No size relieves routers or a quota, unless retries due to saturated nodes load them.
   const BusiestPart shared = cluster_wide_bottleneck(run);
   if (shared.busy > kSaturated && shared.setting != kCacheCountSetting &&
-      run[kMaxUtilization] < kLimitingUtilization)
+      run[kMaxCpu] < kLimitingUtilization)
     return true;
   return (failed.needs.bound == DemandBound::lower ||
           has_errors_without_load(failed, kLimitingUtilization)) &&
-         run[kMeanUtilization] < kIdleUtilization && failed.space_usage <= 1;
+         run[kMeanCpu] < kIdleUtilization && failed.space_usage <= 1;
 }
 
 bool bounds_latency(std::span<const Expectation> slo) {

@@ -29,7 +29,7 @@ LoadOutcome outcome_of_run(MetricValues run, double value, std::span<const Expec
                     .failed_checks = cell.verdict.failures,
                     .slo_ratio = cell.errors / Goal{cell.bounds}.allowed_error_rate(),
                     .challenge = cell.name,
-                    .brief_failure = cell.verdict.cell,
+                    .brief_failure = cell.verdict.brief_reason,
                     .space_usage = std::fmax(cell.space_utilization, 0),
                     .needs = run.needs(),
                     .top_1_share = top_1_share_of(run),

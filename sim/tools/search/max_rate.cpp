@@ -105,7 +105,7 @@ class RateFinder {
     const bool saves_work = design_.course().cancels_hedges ||
                             run.find("/metrics/mitigations/coalescing/coalesced").value_or(0) > 0;
     if (trial.passes() && trial.load > below_bound_ && !saves_work &&
-        run[kMeanUtilization] > kMaxMeanUtilization)
+        run[kMeanCpu] > kMaxMeanUtilization)
       trial.failure = "all nodes are saturated";
     const bool agrees = trial.passes() ? trial.load == below_bound_ && run[kErrorRate] == 0
                                        : trial.load == above_bound_ &&
@@ -164,20 +164,18 @@ MeasuredThroughput estimate_max_throughput(const SearchedDesign& design, std::ui
                                            const MeasuredThroughput* first) {
   const RequestDemand demand =
       design.demand(0, seed, first != nullptr ? &first->demand : nullptr, kCoarsePrecision);
-  return {.rate = kJustBelowBound * design.bound(demand) * design.requests_per_arrival(),
+  return {.rate = kJustBelowBound * design.bound(demand),
           .demand = demand,
-          .requests = demand.requests};
+          .requests = demand.requests,
+          .requests_per_op = design.requests_per_arrival()};
 }
 
 MeasuredThroughput measure_max_throughput(const SearchedDesign& design, std::uint32_t seed,
                                           const MeasuredThroughput* first,
                                           const RunOptions& options) {
-  std::optional<MeasuredThroughput> similar;
-  if (first != nullptr) similar.emplace(*first).rate /= design.requests_per_arrival();
   DesignTrials trials{design, terms_of_load_alone(options)};
-  MeasuredThroughput found =
-      find_max_rate(trials, {.seed = seed, .similar = similar ? &*similar : nullptr}).found;
-  found.rate *= design.requests_per_arrival();
+  MeasuredThroughput found = find_max_rate(trials, {.seed = seed, .similar = first}).found;
+  found.requests_per_op = design.requests_per_arrival();
   return found;
 }
 

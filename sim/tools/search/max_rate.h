@@ -25,8 +25,8 @@ struct RateSearch {
 };
 
 struct MaxRate {
-  MeasuredThroughput found{};  ///< its rate is in the unit of the design's
-  Bracket bracket{};           ///< empty if no trial ran
+  MeasuredThroughput found{};
+  Bracket bracket{};  ///< empty if no trial ran
   /// The highest rate that keeps the wanted headroom too; NaN if none was found or sought.
   double with_headroom{NAN};
 };

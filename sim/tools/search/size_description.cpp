@@ -50,7 +50,7 @@ void describe_size_limit(const LoadOutcome& failed, double headroom, SizedCluste
   sized.limit = resource.label();
   sized.limit_kind = size_limit_of(resource.kind);
   sized.hottest_key_share = top_1_share_of(run);
-  sized.imbalance = run[kDemandImbalance];
+  sized.imbalance = run[kImbalance];
   sized.failing_nodes = static_cast<std::uint32_t>(failed.load);
   if (const auto mean = run.find(fmt::format("{}resources/{}/mean", kDemandMetrics, resource.name)))
     sized.even_nodes = failed.load * *mean / run.needs().allowed_demand(resource.kind, headroom);

@@ -10,7 +10,8 @@ namespace shardsim {
 
 /// A config's `answer`: a text with placeholders for measured values.
 ///
-///   "Reading one replica cuts the load to {1}, and no placement can be below {hotspot.node.best}."
+///   "Reading one replica cuts the load to {1}, and no placement can be below
+///   {hotspot.node.lower_bound}."
 ///
 /// `{1}` is the value or ratio that the second expectation measured (they count from 0). `{METRIC
 /// with A, B}` is a metric at the points with the values A and B, written as in tables ("ring",

@@ -67,7 +67,9 @@ bool is_unconfirmed(const PointRuns& point, const std::string& metric) {
 }
 
 DemandBound bound_of_demand(const PointRuns& point, std::string_view metric) {
-  if (metric != kPeakDemand && metric != kDemandImbalance) return DemandBound::none;
+  if (metric != kPeakDemand && metric != kDemandImbalance && metric != kImbalance &&
+      metric != kImbalanceOfAllNodes)
+    return DemandBound::none;
   if (std::ranges::any_of(point.runs, is_imbalance_capped, &RunRecord::metrics))
     return DemandBound::lower;
   const auto is_upper = [](const RunRecord* run) {
@@ -77,23 +79,11 @@ DemandBound bound_of_demand(const PointRuns& point, std::string_view metric) {
 }
 
 std::string displayed_metric(std::span<const PointRuns> points, const std::string& metric) {
-  if (metric != kImbalanceOfAllNodes && metric != kImbalance) return metric;
-  for (const std::string& name : {metric, std::string{kImbalance}}) {
-    const auto differs = [&](const PointRuns& p) {
-      return std::abs(p.mean(name) - p.mean(kDemandImbalance)) > 0;
-    };
-    if (std::ranges::none_of(points, differs)) return name;
-  }
-  return kDemandImbalance;
-}
-
-std::vector<std::string> with_released_imbalance(std::vector<std::string> metrics) {
-  constexpr std::string_view kDemand = kDemandImbalance;
-  for (std::string& metric : metrics) {
-    if (const std::size_t at = metric.find(kDemand); at != std::string::npos)
-      metric.replace(at, kDemand.size(), kImbalance);
-  }
-  return metrics;
+  const auto has_idle_nodes = [](const PointRuns& p) {
+    return std::abs(p.mean(kImbalanceOfAllNodes) - p.mean(kImbalance)) > 0;
+  };
+  return metric == kImbalanceOfAllNodes && std::ranges::any_of(points, has_idle_nodes) ? kImbalance
+                                                                                       : metric;
 }
 
 std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs) {

@@ -34,12 +34,8 @@ bool is_unconfirmed(const PointRuns& point, const std::string& metric);
 /// Whether the peak demand or its imbalance is only a bound in some run; `none` for other metrics.
 DemandBound bound_of_demand(const PointRuns& point, std::string_view metric);
 
-/// The metric that output shows for `metric`. For an imbalance of the nodes, that is the imbalance
-/// of demand, under the most widely stored name that has the same values.
+/// The metric that output shows for `metric`: the imbalance of the nodes leaves out idle ones.
 std::string displayed_metric(std::span<const PointRuns> points, const std::string& metric);
-
-/// The short name `imbalance` has stood for kImbalance, whose columns and charts keep their place.
-std::vector<std::string> with_released_imbalance(std::vector<std::string> metrics);
 
 /// Groups the runs that have metrics by sweep point, in order of first appearance. The result
 /// points into `runs`.

@@ -29,7 +29,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr int kFirstFormat = 2;
 constexpr std::array kMigrationSteps{&migrate_from_format_2, &migrate_from_format_3,
-                                     &migrate_from_format_4};
+                                     &migrate_from_format_4, &migrate_from_format_5};
 static_assert(kFirstFormat + kMigrationSteps.size() == kStoredFormat);
 
 std::optional<StoredFile::Kind> kind_of_stored_json(std::string_view text) {

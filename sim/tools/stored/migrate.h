@@ -11,7 +11,7 @@ namespace shardsim {
 
 /// The member `format` of the files that this version writes. To raise it, add a step to
 /// migrate.cpp, and change `FORMAT` in python/shardsim/_stored.py.
-inline constexpr int kStoredFormat = 5;
+inline constexpr int kStoredFormat = 6;
 
 /// The format that a file's text states, or 2 if it states none. The start of the text suffices.
 /// Throws UsageError, which names `path`, if the format is later than kStoredFormat.

@@ -26,6 +26,8 @@ constexpr std::string_view kMembersWithSettings =
     "setting pointer columns overrides assumed precedence";
 /// The members of a config that mention metrics.
 constexpr std::string_view kMembersWithMetrics = "show rank_by expect objective slo answer matters";
+/// The members in which the tools name metrics.
+constexpr std::string_view kMembersWithPointers = "metric metrics pointer decided_by columns";
 
 /// `key` may have several segments, and `parent` is the path that leads to it.
 std::string key_with_current_names(std::string key, const std::string& parent = {}) {
@@ -86,9 +88,24 @@ void replace_names_below(Json& json, const std::string& path) {
   }
 }
 
-void replace_metrics_below(Json& json) {
-  if (json.is_string()) json = text_with_current_metrics(json.get<std::string>());
-  if (json.is_structured()) std::for_each(json.begin(), json.end(), replace_metrics_below);
+/// Keys that are pointers name metrics anywhere, and texts do below certain members.
+void replace_metrics_below(Json& json, bool texts_name_metrics) {
+  if (json.is_string() && texts_name_metrics)
+    json = text_with_current_metrics(json.get<std::string>());
+  if (json.is_array()) {
+    for (Json& element : json) replace_metrics_below(element, texts_name_metrics);
+  }
+  if (!json.is_object()) return;
+  Json renamed = Json::object();
+  for (const auto& member : json.items()) {
+    const std::string& key = member.key();
+    replace_metrics_below(member.value(), texts_name_metrics ||
+                                              is_listed(key, kMembersWithMetrics) ||
+                                              is_listed(key, kMembersWithPointers));
+    renamed[key.contains("/metrics/") ? text_with_current_metrics(key) : key] =
+        std::move(member.value());
+  }
+  json = std::move(renamed);
 }
 
 /// An entry of a summary's `set`: "PATH=VALUE", where the value is JSON or a word.
@@ -100,7 +117,6 @@ std::string assignment_with_current_names(const std::string& assignment) {
   const Json before = Json::accept(text) ? Json::parse(text) : Json(text);
   Json value = before;
   replace_names_below(value, path);
-  if (is_listed(trimmed(path, "/"), kMembersWithMetrics)) replace_metrics_below(value);
   return path + "=" + (value == before ? text : json_text(value));
 }
 
@@ -156,6 +172,14 @@ void replace_names_in_table(Json& rows) {
 
 }  // namespace
 
+void rename_member(Json& object, const std::string& before, const std::string& now) {
+  if (!object.contains(before)) return;
+  Json renamed = Json::object();
+  for (const auto& member : object.items())
+    renamed[member.key() == before ? now : member.key()] = std::move(member.value());
+  object = std::move(renamed);
+}
+
 void replace_removed_names(const StoredFile& file) {
   Json& json = file.json;
   if (file.kind == StoredFile::Kind::table) return replace_names_in_table(json);
@@ -167,10 +191,32 @@ void replace_removed_names(const StoredFile& file) {
   for (Json& assignment : json.at("set"))
     assignment = assignment_with_current_names(assignment.get<std::string>());
   if (json.at("points") != stored_points) replace_values_in_selection(json);
-  replace_metrics_below(json.at("objective"));
-  if (!json.contains("config")) return;
-  for (const auto& member : json["config"].items()) {
-    if (is_listed(member.key(), kMembersWithMetrics)) replace_metrics_below(member.value());
+}
+
+void replace_removed_metrics(const StoredFile& file) {
+  Json& json = file.json;
+  if (file.kind == StoredFile::Kind::table) {
+    if (json.empty()) return;
+    for (Json& title : json[0]) {
+      // The columns of an interval end in "_low" and "_high".
+      const auto name = title.get<std::string>();
+      const std::size_t end =
+          name.ends_with("_low") || name.ends_with("_high") ? name.rfind('_') : name.size();
+      title = text_with_current_metrics(name.substr(0, end)) + name.substr(end);
+    }
+    return;
+  }
+  const bool is_result = file.kind == StoredFile::Kind::result;
+  for (const auto& member : json.items()) {
+    if (!is_result || !is_listed(member.key(), "metrics demand"))
+      replace_metrics_below(member.value(), is_listed(member.key(), "expect objective"));
+  }
+  if (file.kind != StoredFile::Kind::summary) return;
+  for (Json& entry : json.at("set")) {
+    const auto assignment = entry.get<std::string>();
+    const std::string path = pointer_without_indexes(assignment.substr(0, assignment.find('=')));
+    if (is_listed(path.substr(path.rfind('/') + 1), kMembersWithMetrics))
+      entry = text_with_current_metrics(assignment);
   }
 }
 

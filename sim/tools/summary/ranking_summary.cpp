@@ -30,7 +30,7 @@ constexpr std::size_t kMaxListedGroups = 12;
 std::string format_reduction(const Estimate& ratio) {
   if (ratio.within >= ratio.value && ratio.value + ratio.within < 1)
     return fmt::format("over {:.0f}%", std::floor(100 * (1 - ratio.value - ratio.within)));
-  constexpr const char* kAnyPercentage = kMaxUtilization;
+  constexpr const char* kAnyPercentage = kMaxCpu;
   return format_estimate(kAnyPercentage,
                          {1 - ratio.value, ratio.within, 1 - ratio.high, 1 - ratio.low});
 }
@@ -428,16 +428,16 @@ class RankingWriter {
       if (!has_slo) add_line(fmt::format("No cluster size{} avoids saturation and errors", within));
       return;
     }
-    add_line(fmt::format(
-        "Smallest cluster{} {}: {}", within,
-        has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
-        format_design_list(s.designs, [&](std::size_t d) {
-          std::string status = has_slo ? describe_slo_status(d)
-                                       : "max CPU " + format_metric_mean(d, kMaxUtilization);
-          if (has_many_errors(d))
-            status += ", but " + format_metric_mean(d, kErrorRate) + " errors";
-          return fmt::format("{} ({}{})", design_label(d), status, lack_of_headroom(d));
-        })));
+    add_line(
+        fmt::format("Smallest cluster{} {}: {}", within,
+                    has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
+                    format_design_list(s.designs, [&](std::size_t d) {
+                      std::string status = has_slo ? describe_slo_status(d)
+                                                   : "max CPU " + format_metric_mean(d, kMaxCpu);
+                      if (has_many_errors(d))
+                        status += ", but " + format_metric_mean(d, kErrorRate) + " errors";
+                      return fmt::format("{} ({}{})", design_label(d), status, lack_of_headroom(d));
+                    })));
   }
 
   /// "; tight: disk space at 94%" if any seed lacks headroom. Closed loops always saturate.

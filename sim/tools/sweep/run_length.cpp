@@ -153,15 +153,14 @@ bool leaves_sampling_open(const ConfigFile& config) {
 }  // namespace
 
 bool is_independent_of_run_length(std::string_view metric) {
-  constexpr std::array kLatencyStatistics{"/p50",  "/p90",  "/p95",           "/p99",
-                                          "/p999", "/mean", "/never_fraction"};
+  constexpr std::array kLatencyStatistics{"/p50", "/p90", "/p95", "/p99", "/p999", "/mean"};
   if (!metric.starts_with("/metrics/") || metric.contains(' ')) return false;
   if (is_request_latency(metric)) {
     return std::ranges::any_of(kLatencyStatistics,
                                [&](const char* name) { return metric.ends_with(name); });
   }
-  return metric == kMaxThroughput || metric == kGoodput || metric == kMaxUtilization ||
-         metric == kMaxCoreUtilization || metric == kMaxLockUtilization ||
+  return is_error_rate(metric) || metric == kMaxThroughput || metric == kGoodput ||
+         metric == kMaxCpu || metric == kMaxCoreUtilization || metric == kMaxLockUtilization ||
          metric == kDemandImbalance || metric == kPeakDemand ||
          (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean"));
 }

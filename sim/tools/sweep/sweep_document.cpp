@@ -324,8 +324,8 @@ const MetricValues* RankedSweep::deciding_run() const {
 }
 
 std::vector<std::string> RankedSweep::metrics() const {
-  std::vector<std::string> all = with_released_imbalance(config.show);
-  for (const std::string& metric : with_released_imbalance(summary.metrics)) {
+  std::vector<std::string> all = config.show;
+  for (const std::string& metric : summary.metrics) {
     const auto same = [&](const PointRuns& p) {
       return p.mean(metric) == p.mean(kImbalanceOfAllNodes);
     };
@@ -344,11 +344,6 @@ std::vector<std::string> RankedSweep::metrics() const {
       !std::isnan(ranking.points[0].mean(kMaxThroughput)))
     append_unique(all, std::string{kMaxThroughput});
   for (const std::string& metric : featured_metrics()) append_unique(all, metric);
-  const auto needs_demand = [&](const std::string& metric) {
-    return displayed_metric(ranking.points, metric) == kDemandImbalance;
-  };
-  if (ranking.metric == kDemandImbalance || std::ranges::any_of(all, needs_demand))
-    all.emplace_back(kDemandImbalance);
   return all;
 }
 

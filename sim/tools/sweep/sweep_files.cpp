@@ -92,14 +92,11 @@ std::string summary_json(const RankedSweep& ranked) {
   std::vector<std::string> imbalance;
   if (std::ranges::any_of(sweep.runs, imbalance_omits_idle_nodes, &RunRecord::metrics))
     imbalance.emplace_back(kImbalance);
-  // Readers of the summary take the demand of all other runs from their utilization.
-  const auto has_own_demand = [](const RunRecord& run) {
-    return std::abs(run.metrics.find(kDemandImbalance).value_or(0) -
-                    run.metrics.find(kImbalance).value_or(0)) > 0 ||
-           run.metrics.find(kMaxUtilization).value_or(0) > kSaturated;
+  // Without this flag, readers of the summary take the imbalance of a saturated run to be capped.
+  const auto is_saturated = [](const RunRecord& run) {
+    return run.metrics.find(kMaxCpu).value_or(0) > kSaturated;
   };
-  if (std::ranges::any_of(sweep.runs, has_own_demand))
-    imbalance.insert(imbalance.end(), {kDemandImbalance, kDemandIsCapped});
+  if (std::ranges::any_of(sweep.runs, is_saturated)) imbalance.emplace_back(kDemandIsCapped);
   Json points = Json::array();
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const RunRecord& run = sweep.runs[i];
@@ -143,7 +140,7 @@ std::string summary_json(const RankedSweep& ranked) {
   if (Json sharding = advisor::plan_summary(ranked); !sharding.is_null())
     all["sharding"] = std::move(sharding);
   all["expect"] = std::move(judged);
-  all["doubts"] = Json::parse(warnings_json(ranked.warnings));
+  all["warnings"] = Json::parse(warnings_json(ranked.warnings));
   all["answer"] = ranked.answer();
   // The report data of lab studies is compared byte for byte, and this wording may change.
   if (config.first->study() == nullptr) {

@@ -22,6 +22,7 @@ std::string measured_throughput_json(const MeasuredThroughput& measured) {
                               {"bottleneck", measured.demand.bottleneck().name},
                               {"standard_error", measured.demand.standard_error},
                               {"requests", measured.requests}};
+  if (measured.requests_per_op < 1) json["requests_per_op"] = measured.requests_per_op;
   if (!measured.burst_of.empty()) json["burst_of"] = measured.burst_of;
   if (measured.omits_events) json["omits_events"] = true;
   if (!std::isnan(measured.p99_us_without_events))
@@ -42,6 +43,7 @@ std::shared_ptr<const MeasuredThroughput> measured_throughput_in(
   const nlohmann::ordered_json& json = result["max_throughput"];
   MeasuredThroughput measured{.rate = number_of_json(json.at("rate_per_s")).value_or(NAN),
                               .requests = json.at("requests").get<double>(),
+                              .requests_per_op = json.value("requests_per_op", 1.0),
                               .burst_of = json.value("burst_of", ""),
                               .omits_events = json.value("omits_events", false)};
   if (json.contains("p99_us_without_events"))

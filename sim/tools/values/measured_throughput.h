@@ -23,10 +23,11 @@ struct MeasuredThroughput {
     confirmed,  ///< that rate, confirmed by a run on either side under the design's first seed
     searched,   ///< the passing end of a bracket under this seed
   };
-  double rate{NAN};  ///< in requests/s; NaN if all rates fail, or none does
+  double rate{NAN};  ///< in the unit of the stated rate; NaN if all rates fail, or none does
   Basis basis{};
   RequestDemand demand{};
-  double requests{};  ///< simulated for it
+  double requests{};          ///< simulated for it
+  double requests_per_op{1};  ///< below 1 if writes are batched; `demand` is per request
   /// The operation whose rare requests cause the errors that set the limit; usually empty.
   std::string burst_of{};
   bool omits_events{};  ///< the config has events or faults, which the measurement left out

@@ -69,7 +69,7 @@ std::string_view limit_hidden_from_automatic_salts(const MetricValues& run) {
   const auto limits = [&](const char* utilization) {
     return run.find(utilization).value_or(0) >= kLimitingUtilization;
   };
-  if (limits(kMaxUtilization)) return {};
+  if (limits(kMaxCpu)) return {};
   if (limits(kMaxLockUtilization)) return "a row lock";
   if (limits(kMaxCoreUtilization)) return "a single core";
   if (limits(kKeyRateUtilization)) return "a key's rate limit";
@@ -248,11 +248,11 @@ std::vector<std::string> main_metrics(const Numbers& numbers) {
     const auto offered = numbers.find(name.substr(0, end) + "/offered");
     const bool operation = name.starts_with("/metrics/ops/") && offered != numbers.end() &&
                            offered->second > 0 && is_main_operation_metric(name);
-    const bool balance =
-        (name.starts_with("/metrics/hotspot/node/") ||
-         name.starts_with("/metrics/hotspot/partition/") ||
-         name.starts_with("/metrics/hotspot/storage/")) &&
-        (name.ends_with("/max_over_mean") || name.ends_with("/best") || name.ends_with("/chance"));
+    const bool balance = (name.starts_with("/metrics/hotspot/node/") ||
+                          name.starts_with("/metrics/hotspot/partition/") ||
+                          name.starts_with("/metrics/hotspot/storage/")) &&
+                         (name.ends_with("/max_over_mean") || name.ends_with("/lower_bound") ||
+                          name.ends_with("/random_hash"));
     const bool moves = name == "/metrics/rebalance/keys_moved_over_all" ||
                        name == "/metrics/rebalance/least_over_all";
     const bool compared =
@@ -260,8 +260,8 @@ std::vector<std::string> main_metrics(const Numbers& numbers) {
         (name.ends_with("/max_over_mean") || name.ends_with("/keys_moved_fraction"));
     const bool of_trace = value > 0 && (name == "/metrics/workload/spread_over_s" ||
                                         name == "/metrics/workload/bad_rows");
-    const bool load = name == kMaxThroughput || name == kMaxUtilization || name == kOfferedRate ||
-                      name == kRouterCores;
+    const bool load =
+        name == kMaxThroughput || name == kMaxCpu || name == kOfferedRate || name == kRouterCores;
     if (operation || balance || load || moves || compared || of_trace) names.push_back(name);
   }
   return names;

@@ -105,7 +105,7 @@ Document root_cause_document(const Culprit& culprit, Bottleneck bottleneck) {
   };
   std::string text = effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us);
   if (bottleneck == Bottleneck::consumer) {
-    text = effect("consumer utilization", kMaxUtilization, &Symptoms::consumer);
+    text = effect("consumer utilization", kMaxCpu, &Symptoms::consumer);
   } else if (culprit.before.has_high_error_rate()) {
     text = effect("errors", kErrorRate, &Symptoms::failed);
   }
@@ -181,10 +181,7 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
     NotableRequests requests = requests_to_trace(*scenario, options.requests);
     RunMetrics metrics;
     runner.for_each(1, [&](std::size_t, const RunOptions& run) {
-      metrics = run_point(*scenario, {.progress = run.progress,
-                                      .observer = &requests,
-                                      .measures_excess_demand = true})
-                    .metrics;
+      metrics = run_point(*scenario, {.progress = run.progress, .observer = &requests}).metrics;
     });
     const Diagnosis why = bottleneck_of(metrics, *scenario);
     points.push_back({config.points[i].values, scenario->operations(), MetricValues{metrics}, why,

@@ -72,7 +72,7 @@ TEST(FrontCache, OnlyMissesReachTheNodes) {
               1 - cached["/mitigations/front_cache/hit_ratio"], 0.001);
   EXPECT_EQ(cached["/ops/get/offered"], plain["/ops/get/offered"]);
   EXPECT_LT(cached["/ops/get/latency_us/p50"], 11) << "a hit takes hit_time";
-  EXPECT_TRUE(std::isnan(cached["/hotspot/node_requests/best"]))
+  EXPECT_TRUE(std::isnan(cached["/hotspot/node_requests/lower_bound"]))
       << "with a cache, placement alone gives no lower bound";
 }
 

@@ -92,7 +92,7 @@ TEST(TableAccesses, CopiesOfEveryKeyAreStoredAndMoved) {
     EXPECT_NEAR(copied["/hotspot/storage/mean"] / plain["/hotspot/storage/mean"], 4, 1e-4)
         << system;
     // Half of 10,000 partition keys move, with a standard error of 1%.
-    EXPECT_NEAR(copied["/rebalance/moved_bytes"] / plain["/rebalance/moved_bytes"], 4, 0.25)
+    EXPECT_NEAR(copied["/rebalance/sent_bytes"] / plain["/rebalance/sent_bytes"], 4, 0.25)
         << system;
   }
 }

@@ -50,7 +50,7 @@ TEST_F(ListedCluster, OnlyAShardWithoutBackupsIsLostWithItsPrimary) {
     return run_with(R"("duration": "2s", "warmup": "1s", "cluster": {"failure_detection": "100ms"},
       "store": {"replication": {"scheme": "primary_backup"}},
       "events": [{"at": "1ms", "crash": )" +
-                    nodes + "}]")["requests"]["latency_us"]["never_fraction"]
+                    nodes + "}]")["requests"]["error_fraction"]
         .get<double>();
   };
   EXPECT_NEAR(errors_without("[0]"), 0.25, 0.05);

@@ -30,13 +30,13 @@ constexpr const char* kEvenKeys = R"("keys": {"count": 100000, "distribution": "
 TEST(HotspotBounds, ImbalanceBoundsAccountForZoneSpreadOverUnequalZones) {
   const auto h = hotspots(R"("nodes": 5)", R"("replicas": 3, "spread": "zone")", kEvenKeys);
   for (const char* load : {"node", "node_requests", "storage"}) {
-    EXPECT_NEAR(h[load]["best"], 5.0 / 3, 1e-4) << load;
-    EXPECT_GE(h[load]["chance"], 5.0 / 3 - 1e-4) << load;
-    EXPECT_LT(h[load]["chance"], 1.01 * 5 / 3) << load;
+    EXPECT_NEAR(h[load]["lower_bound"], 5.0 / 3, 1e-4) << load;
+    EXPECT_GE(h[load]["random_hash"], 5.0 / 3 - 1e-4) << load;
+    EXPECT_LT(h[load]["random_hash"], 1.01 * 5 / 3) << load;
   }
   EXPECT_NEAR(h["storage"]["max_over_mean"], 5.0 / 3, 1e-4);
-  EXPECT_NEAR(hotspots(R"("nodes": 5)", R"("spread": "node")", kEvenKeys)["storage"]["best"], 1,
-              1e-4);
+  EXPECT_NEAR(hotspots(R"("nodes": 5)", R"("spread": "node")", kEvenKeys)["storage"]["lower_bound"],
+              1, 1e-4);
 }
 
 // If leaders serve all reads, three replicas balance no better than one. `chance` is a mean over
@@ -51,9 +51,9 @@ TEST(HotspotBounds, ImbalanceBoundsAccountForLeaderOnlyReads) {
   const auto one = hotspots("", R"("replicas": 1, "read_quorum": 1, "write_quorum": 1)", hot);
   const auto three = hotspots("", R"("spread": "node")", hot);
   for (const char* load : {"node", "node_requests"}) {
-    EXPECT_NEAR(leaders[load]["chance"], one[load]["chance"], 0.1) << load;
-    EXPECT_NEAR(followers[load]["chance"], three[load]["chance"], 0.1) << load;
-    EXPECT_GT(one[load]["chance"], three[load]["chance"].get<double>() + 0.2) << load;
+    EXPECT_NEAR(leaders[load]["random_hash"], one[load]["random_hash"], 0.1) << load;
+    EXPECT_NEAR(followers[load]["random_hash"], three[load]["random_hash"], 0.1) << load;
+    EXPECT_GT(one[load]["random_hash"], three[load]["random_hash"].get<double>() + 0.2) << load;
   }
 }
 
@@ -66,7 +66,7 @@ TEST(HotspotBounds, PerKeyImbalanceIsAtLeast80PercentOfItsLowerBound) {
                                            "c.json", {}, built_in());
   const auto key =
       nlohmann::json::parse(run_scenario(file.scenario(0), {}).metrics)["hotspot"]["key"];
-  EXPECT_GE(key["max_over_mean"].get<double>(), 0.8 * key["best"].get<double>());
+  EXPECT_GE(key["max_over_mean"].get<double>(), 0.8 * key["lower_bound"].get<double>());
 }
 
 // Every node serves a part of every scan, whatever the key.
@@ -74,8 +74,8 @@ TEST(HotspotBounds, ImbalanceLowerBoundIsOneForScatterGatherScans) {
   const auto h =
       hotspots(R"("nodes": 100)", "",
                R"("keys": {"count": 100000, "distribution": {"zipf": 1.2}}, "mix": {"scan": 1})");
-  EXPECT_LE(h["node_requests"]["best"], h["node_requests"]["max_over_mean"]);
-  EXPECT_NEAR(h["node_requests"]["best"], 1, 1e-9);
+  EXPECT_LE(h["node_requests"]["lower_bound"], h["node_requests"]["max_over_mean"]);
+  EXPECT_NEAR(h["node_requests"]["lower_bound"], 1, 1e-9);
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ std::vector<double> records_without_mitigations(const std::string& config_text,
       .set = {"store.mitigations=[]", "events=[]", "warmup=0s", "duration=1ms"}, .seed = {}};
   InitialRecordCounter counter;
   run_scenario(config_from_text(config_text, "without mitigations", set, registries).scenario(0),
-               {.observer = &counter, .chance = false});
+               {.observer = &counter, .chance = false, .measures_excess_demand = false});
   return counter.records;
 }
 
@@ -49,7 +49,8 @@ CheckedRun checked_run(const std::string& config_text, const std::string& name, 
     const RunOptions options{
         .progress = [&](const RunProgress& progress) { audit.check_event_limit(progress.events); },
         .observer = &audit,
-        .chance = run_twice};
+        .chance = run_twice,
+        .measures_excess_demand = false};
     const std::string metrics = run_scenario(scenario, options).metrics;
     result.requests = audit.requests();
     result.violation = audit.violation();

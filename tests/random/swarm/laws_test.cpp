@@ -62,7 +62,7 @@ std::string law_broken_by(const std::string& members, const Falsification& falsi
   Guarantees guarantees = guarantees_of(scenario, config);
   falsify.guarantees(guarantees);
   FalsifyingObserver observer{guarantees, falsify};
-  run_scenario(scenario, {.observer = &observer, .chance = false});
+  run_scenario(scenario, {.observer = &observer, .chance = false, .measures_excess_demand = false});
   return observer.violation.invariant;
 }
 
@@ -182,7 +182,7 @@ TEST(Laws, FindARoundThatWaitsForANodeThatStaysDown) {
   } observer;
   const char* config = R"({ "duration": "10ms", "events": [{ "at": "1ms", "crash": [0] }] })";
   run_scenario(config_from_text(config, "laws", {}, built_in()).scenario(0),
-               {.observer = &observer, .chance = false});
+               {.observer = &observer, .chance = false, .measures_excess_demand = false});
 }
 
 }  // namespace

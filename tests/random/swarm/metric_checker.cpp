@@ -108,11 +108,14 @@ CheckedRun run_with_checked_metrics(const std::string& config_text, const std::s
       if (progress.events > max_events)
         throw TooManyEvents(fmt::format("more than {} events", max_events));
     };
-    const RunResult result =
-        run_scenario(scenario, {.progress = limit_events, .observer = &checker, .chance = false});
+    const RunResult result = run_scenario(scenario, {.progress = limit_events,
+                                                     .observer = &checker,
+                                                     .chance = false,
+                                                     .measures_excess_demand = false});
     if (run_twice && !checker.violation.broken() &&
-        metrics_without_waits(run_scenario(file.scenario(0), {.chance = false}).metrics) !=
-            metrics_without_waits(result.metrics))
+        metrics_without_waits(
+            run_scenario(file.scenario(0), {.chance = false, .measures_excess_demand = false})
+                .metrics) != metrics_without_waits(result.metrics))
       checker.violation = {"deterministic", "a run without a history gave different metrics"};
     return {checker.violation, checker.requests.size()};
   } catch (const TooManyEvents& e) {

@@ -26,7 +26,7 @@ void check_moved_data(MetricComparison& c) {
     by_row[static_cast<std::size_t>(chunk.time / rows[0].to)] += bytes;
     all += bytes;
   }
-  c.expect("/rebalance/moved_bytes", all);
+  c.expect("/rebalance/sent_bytes", all);
   for (std::size_t i = 0; i < rows.size(); ++i)
     c.expect(fmt::format("/timeline/moved_bytes/{}", i), by_row[i]);
 
@@ -38,8 +38,10 @@ void check_moved_data(MetricComparison& c) {
     if (i >= kListed) continue;
     const std::string path = fmt::format("/rebalance/operations/{}", i);
     c.expect(path + "/start_s", in_s(time.from));
-    c.expect(path + "/duration_s", time.to == kNotEnded ? INFINITY : in_s(time.length()));
-    c.expect(path + "/moved_bytes", by_migration[i]);
+    // An unfinished migration has an estimate.
+    const double lasted_s = in_s(time.within({0, c.window.to}).length());
+    c.expect(path + "/duration_s", {lasted_s, time.to == kNotEnded ? INFINITY : lasted_s});
+    c.expect(path + "/sent_bytes", by_migration[i]);
     // The law "share moved" ties this share to the bytes.
     share += c.reported(path + "/keys_moved_fraction");
   }

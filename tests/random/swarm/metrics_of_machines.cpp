@@ -82,22 +82,22 @@ TierLoad load_of_tier(const ReplayedMachines& machines, Period period) {
 
 void check_node_utilization(MetricComparison& c, const ReplayedMachines& nodes) {
   const TierLoad load = load_of_tier(nodes, c.window);
-  c.expect("/hotspot/node/mean", load.mean);
-  c.expect("/hotspot/node/max_over_mean", quotient(load.max, load.mean));
+  c.expect("/hotspot/served/mean", load.mean);
+  c.expect("/hotspot/served/max_over_mean", quotient(load.max, load.mean));
   constexpr std::size_t kListedById = 1000;
   double member_s = 0;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (nodes.size() <= kListedById)
-      c.expect(fmt::format("/hotspot/node/loads/{}", i), nodes[i]->utilization(c.window));
+      c.expect(fmt::format("/hotspot/served/loads/{}", i), nodes[i]->utilization(c.window));
     member_s += in_s(nodes[i]->membership.within(c.window).length());
   }
   c.expect("/cost/node_hours", member_s / 3600);
   if (load.busy_s == 0) return;  // an idle cluster has no most loaded node
-  c.expect("/hotspot/node/max", load.max);
+  c.expect("/hotspot/served/max", load.max);
   const ReplayedMachine& hottest =
-      *nodes.at(static_cast<std::size_t>(c.reported("/hotspot/node/hottest/0/id")));
-  c.expect("/hotspot/node/max", hottest.utilization(c.window));
-  c.expect("/hotspot/node/hottest/0/share", hottest.busy_s(c.window) / load.busy_s);
+      *nodes.at(static_cast<std::size_t>(c.reported("/hotspot/served/hottest/0/id")));
+  c.expect("/hotspot/served/max", hottest.utilization(c.window));
+  c.expect("/hotspot/served/hottest/0/share", hottest.busy_s(c.window) / load.busy_s);
 }
 
 void check_serving_nodes(MetricComparison& c, const ReplayedMachines& nodes) {
@@ -126,8 +126,8 @@ void check_serving_nodes(MetricComparison& c, const ReplayedMachines& nodes) {
   for (const auto& [shard, node] : busiest_of_shard) serving.push_back(node);
   if (serving.size() == nodes.size()) serving.clear();  // the metrics are then absent
   const TierLoad load = load_of_tier(serving, c.window);
-  c.expect("/hotspot/serving_nodes/mean", load.mean);
-  c.expect("/hotspot/serving_nodes/max_over_mean", quotient(load.max, load.mean));
+  c.expect("/hotspot/served/serving_nodes/mean", load.mean);
+  c.expect("/hotspot/served/serving_nodes/max_over_mean", quotient(load.max, load.mean));
 }
 
 void check_utilization_timeline(MetricComparison& c, const ReplayedMachines& nodes) {
@@ -323,7 +323,8 @@ void check_request_imbalance(MetricComparison& c, const ReplayedMachines& nodes)
     all_weight += weight;
     highest = std::fmax(highest, quotient(requests, weight));
   }
-  c.expect("/hotspot/node_requests/max_over_mean", quotient(highest * all_weight, all_requests));
+  c.expect("/hotspot/served/node_requests/max_over_mean",
+           quotient(highest * all_weight, all_requests));
 }
 
 /// A job is wasted if it is due to end after its deadline.
@@ -369,16 +370,16 @@ void check_row_locks(MetricComparison& c) {
 
 /// The estimate is the rate at which the most utilized of the reported resources saturates.
 void check_max_throughput(MetricComparison& c) {
-  if (std::isnan(c.reported("/hotspot/carried_per_s"))) return;
+  if (std::isnan(c.reported("/hotspot/max_throughput_per_s"))) return;
   double bottleneck = 0;
   for (const char* metric :
-       {"/hotspot/node/max", "/hotspot/core_max", "/hotspot/lock_max", "/hotspot/interface_max",
+       {"/hotspot/served/max", "/hotspot/core_max", "/hotspot/lock_max", "/hotspot/interface_max",
         "/hotspot/consumer_max", "/hotspot/key_rate/utilization", "/storage/disk_utilisation",
         "/routers/utilization", "/caches/max_utilization", "/caches/interface_utilization",
         "/capacity/sustained/utilization"})
     bottleneck = std::fmax(bottleneck, c.reported(metric));
   const double rate = c.reported("/requests/offered_per_s") / bottleneck;
-  c.expect("/hotspot/carried_per_s",
+  c.expect("/hotspot/max_throughput_per_s",
            {rate * (1 - 2 * kResultRounding), rate * (1 + 2 * kResultRounding)});
 }
 

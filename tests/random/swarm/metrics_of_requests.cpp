@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <limits>
 #include <map>
 #include <string>
 #include <utility>
@@ -67,7 +68,7 @@ void check_counts_and_rates(MetricComparison& c, const std::string& path, const 
   const PastRequests served =
       requests_where(all, [&](const PastRequest& r) { return c.is_measured(r.time.to); });
   c.expect(path + "/offered_per_s", number_of(offered) / window_s);
-  c.expect(path + "/throughput_per_s", number_of(served) / window_s);
+  c.expect(path + "/throughput_per_s", number_of(successes_among(served)) / window_s);
   c.expect(path + "/goodput_per_s", number_of(successes_among(served)) / window_s);
 }
 
@@ -85,7 +86,7 @@ void check_latencies(MetricComparison& c, const std::string& path, const PastReq
                                        {"max", 1.0}})
     c.expect(path + "/latency_us/" + name, latency.percentile_us(quantile));
   const AllowedValues never = latency.never_fraction();
-  c.expect(path + "/latency_us/never_fraction", never);
+  c.expect(path + "/error_fraction", never);
   if (path == "/requests") c.expect("/replication/availability", {1 - never.high, 1 - never.low});
 }
 
@@ -194,18 +195,26 @@ void check_request_timeline(MetricComparison& c, const std::string& path, const 
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const auto cell = [&](const char* column) { return fmt::format("{}/{}/{}", path, column, i); };
     const auto& [started, ended] = by_row[i];
-    const double completed = number_of(successes_among(ended));
+    const PastRequests settled =
+        requests_where(started, [](const PastRequest& r) { return r.has_ended(); });
+    const double completed = number_of(successes_among(settled));
+    const double failed = number_of(settled) - completed;
     in_flight += number_of(started) - number_of(ended);
     c.expect(cell("offered"), number_of(started));
     c.expect(cell("completed"), completed);
-    c.expect(cell("failed"), number_of(ended) - completed);
-    if (path == "/timeline")
-      c.expect(cell("failed_by_start"), number_of(requests_where(started, [](const PastRequest& r) {
-                 return r.failure != Failure::none;
-               })));
+    c.expect(cell("failed"), failed);
+    c.expect(cell("unfinished"), number_of(started) - number_of(settled));
     c.expect(cell("in_flight"), in_flight);
-    c.expect(cell("p50_us"), interval_percentile_us(c, rows[i], ended, unfinished, 50));
-    c.expect(cell("p99_us"), interval_percentile_us(c, rows[i], ended, unfinished, 99));
+    for (const auto& [column, percent] : {std::pair{"p50_us", 50U}, {"p99_us", 99U}}) {
+      AllowedValues allowed = interval_percentile_us(c, rows[i], settled, unfinished, percent);
+      if (100 * failed > (100 - percent) * number_of(started)) {
+        allowed = {INFINITY, INFINITY};
+      } else if (!std::isfinite(allowed.high)) {
+        if (std::isnan(c.reported(cell(column)))) continue;  // it may depend on unfinished requests
+        allowed.high = std::numeric_limits<double>::max();
+      }
+      c.expect(cell(column), allowed);
+    }
   }
 }
 
@@ -217,8 +226,8 @@ void check_p99_during_rebalancing(MetricComparison& c, const std::string& operat
   for (std::size_t i = 0; i < std::min(migrations.size(), kShownInSummary); ++i) {
     const Period time = migrations[i].time.within({0, c.window.to});
     const Period rows{time.from / row * row, std::max(time.from, time.to - 1) / row * row + row};
-    const PastRequests ended =
-        requests_where(all, [&](const PastRequest& r) { return rows.contains(r.time.to); });
+    const PastRequests ended = requests_where(
+        all, [&](const PastRequest& r) { return r.has_ended() && rows.contains(r.time.from); });
     c.expect(fmt::format("/rebalance/operations/{}/p99_us/{}/during", i, operation),
              interval_percentile_us(c, rows, ended, unfinished_among(all), 99));
   }

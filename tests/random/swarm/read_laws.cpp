@@ -254,7 +254,7 @@ class ReadLawTrial {
     overrides.set.insert(overrides.set.end(), layout.begin(), layout.end());
     LayoutMeter meter;
     run_scenario(config_from_text(config_, "read laws", overrides, registries_).scenario(0),
-                 {.observer = &meter, .chance = false});
+                 {.observer = &meter, .chance = false, .measures_excess_demand = false});
     return meter;
   }
   void report(std::string_view law, const Settings& layout, const std::string& found) {

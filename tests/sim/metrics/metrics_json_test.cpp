@@ -159,8 +159,8 @@ TEST(MetricsJson, RequestCountsAndLatenciesMatchKnownValuesOfSyntheticRun) {
   for (const char* name : {"p50", "p999", "p9999", "max", "mean"}) {
     EXPECT_EQ(put[name], put["completed"][name]) << name;
   }
-  EXPECT_EQ(m["hotspot"]["node"]["best"], 1);
-  EXPECT_GT(m["hotspot"]["node"]["chance"], 1);
+  EXPECT_EQ(m["hotspot"]["node"]["lower_bound"], 1);
+  EXPECT_GT(m["hotspot"]["node"]["random_hash"], 1);
   EXPECT_EQ(m["hotspot"]["node"]["loads"].size(), 4u);
   EXPECT_EQ(m["hotspot"]["storage"]["max_over_mean"], 1);
   EXPECT_EQ(m["hotspot"]["key"]["hottest"][0]["name"], R"(key "1"\xFF)");
@@ -170,7 +170,7 @@ TEST(MetricsJson, RequestCountsAndLatenciesMatchKnownValuesOfSyntheticRun) {
   EXPECT_EQ(m["workload"]["top_1_percent_share"]["expected"], 0.01);
 }
 
-TEST(MetricsJson, UnfinishedRebalanceHasInfiniteDuration) {
+TEST(MetricsJson, UnfinishedRebalanceHasItsEstimatedDuration) {
   Sample r = run(4, 600);
   const auto durations = [&] {
     const OrderedJson m = OrderedJson::parse(metrics_json(r.input))["rebalance"];
@@ -178,9 +178,9 @@ TEST(MetricsJson, UnfinishedRebalanceHasInfiniteDuration) {
   };
   // The run ends at 60 s, and the first rebalance took 5 s.
   r.input.system.rebalances.push_back({.cause = "node 4 joined", .start = Time{57s}});
-  EXPECT_EQ(durations(), (std::pair{OrderedJson(8), OrderedJson("Infinity")}))
-      << "the unfinished rebalance may still take at most 5 s";
-  r.input.system.rebalances.back().start = Time{50s};
+  r.input.system.rebalances.back().remaining_s = 20;
+  EXPECT_EQ(durations(), (std::pair{OrderedJson(28), OrderedJson(23)}));
+  r.input.system.rebalances.back().stopped_by = NodeId{1};
   EXPECT_EQ(durations(), (std::pair{OrderedJson("Infinity"), OrderedJson("Infinity")}));
 }
 

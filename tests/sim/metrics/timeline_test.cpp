@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include <cmath>
 #include <vector>
 
 #include "sim/metrics/recorder.h"
@@ -22,15 +23,18 @@ RC_GTEST_PROP(Timeline, MergingTimeIntervalsEqualsRecordingAtWiderInterval, ()) 
   for (const int t : times) {
     const OperationId op{static_cast<std::uint8_t>(t % 2)};
     narrow.record_offered(op, Time{Duration{t}});
-    narrow.record_completed(op, Time{Duration{t + 5}}, latency_buckets::bucket_of(Duration{t * t}));
-    if (t % 3 == 0) narrow.record_failed(op, Time{Duration{t}});
+    narrow.record_completed(op, Time{Duration{t}}, Time{Duration{t + 5}},
+                            latency_buckets::bucket_of(Duration{t * t}));
+    if (t % 3 == 0)
+      narrow.record_failed(op, Time{Duration{t}}, Time{Duration{t}}, Time{Duration{t}});
   }
   Timeline wide(2, narrow.interval_duration(), 16);
   for (const int t : times) {
     const OperationId op{static_cast<std::uint8_t>(t % 2)};
     wide.record_offered(op, Time{Duration{t}});
-    wide.record_completed(op, Time{Duration{t + 5}}, latency_buckets::bucket_of(Duration{t * t}));
-    if (t % 3 == 0) wide.record_failed(op, Time{Duration{t}});
+    wide.record_completed(op, Time{Duration{t}}, Time{Duration{t + 5}},
+                          latency_buckets::bucket_of(Duration{t * t}));
+    if (t % 3 == 0) wide.record_failed(op, Time{Duration{t}}, Time{Duration{t}}, Time{Duration{t}});
   }
   RC_ASSERT(narrow.interval_count() <= 8u);
   RC_ASSERT(narrow.interval_count() == wide.interval_count());
@@ -48,7 +52,8 @@ RC_GTEST_PROP(Timeline, MergingTimeIntervalsEqualsRecordingAtWiderInterval, ()) 
 TEST(Timeline, PercentilesAreWithinThreePointTwoPercent) {
   Timeline t(1, 1s);
   for (std::int64_t us = 100; us <= 10'000; ++us) {
-    t.record_completed(kRead, Time{1ms}, latency_buckets::bucket_of(Duration{us * 1000}));
+    t.record_completed(kRead, Time{1ms}, Time{1ms},
+                       latency_buckets::bucket_of(Duration{us * 1000}));
   }
   for (const double q : {0.1, 0.5, 0.9, 0.99}) {
     const double exact = 1000 * (99 + q * 9901);
@@ -61,9 +66,9 @@ TEST(Timeline, PercentilesAreWithinThreePointTwoPercent) {
 TEST(Timeline, CountsFailuresAsInfiniteLatency) {
   Timeline t(2, 1s);
   for (int i = 0; i < 98; ++i)
-    t.record_completed(kRead, Time{1ms}, latency_buckets::bucket_of(1ms));
-  for (int i = 0; i < 2; ++i) t.record_failed(kRead, Time{1ms});
-  t.record_failed(kWrite, Time{1500ms});
+    t.record_completed(kRead, Time{1ms}, Time{1ms}, latency_buckets::bucket_of(1ms));
+  for (int i = 0; i < 2; ++i) t.record_failed(kRead, Time{1ms}, Time{1ms}, Time{1ms});
+  t.record_failed(kWrite, Time{1500ms}, Time{1500ms}, Time{1500ms});
   EXPECT_LT(t.percentile(0, 1, kRead, 0.98), 2ms);
   EXPECT_EQ(t.percentile(0, 1, kRead, 0.99), kForever);
   EXPECT_EQ(t.percentile(0, 1, kWrite, 0.5), std::nullopt);
@@ -88,13 +93,31 @@ TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
   const OperationId get{0};
   Timeline t(1, 1s, 4);
   for (int i = 0; i < 98; ++i)
-    t.record_completed(get, Time{500ms}, latency_buckets::bucket_of(10ms));
+    t.record_completed(get, Time{500ms}, Time{500ms}, latency_buckets::bucket_of(10ms));
   t.record_unfinished_requests(get, Time{600ms}, 5ms, 1000);  // recently started
   EXPECT_LT(t.percentile(0, 1, get, 0.99), 11ms);
   t.record_unfinished_requests(get, Time{600ms}, 1400ms, 2);
   EXPECT_EQ(t.percentile(0, 1, get, 0.99), kForever);
   EXPECT_LT(t.percentile(0, 1, get, 0.98), 11ms);
   EXPECT_EQ(t.percentile(1, 2, get, 0.99), std::nullopt);
+}
+
+TEST(Timeline, CountsOutcomeAtStartAlsoAfterItIsClosed) {
+  Timeline t(1, 1s, 4);
+  for (int i = 0; i < 100; ++i) t.record_offered(kRead, Time{500ms});
+  for (int i = 0; i < 97; ++i)
+    t.record_completed(kRead, Time{500ms}, Time{1500ms}, latency_buckets::bucket_of(1s));
+  t.close();
+  t.record_unfinished_requests(kRead, Time{500ms}, 1500ms, 3);
+  EXPECT_EQ(t.at(0, kRead).completed, 97U);
+  EXPECT_EQ(t.at(1, kRead).ended, 97U);
+  EXPECT_NEAR(t.settled_percentile_us(0, kRead, 0.5), 1e6, 1e6 / 16);
+  EXPECT_TRUE(std::isnan(t.settled_percentile_us(0, kRead, 0.99))) << "3% have not ended";
+
+  for (int i = 0; i < 2; ++i) t.record_failed(kRead, Time{500ms}, Time{60s}, Time{50s});
+  EXPECT_EQ(t.interval_count(), 2U);
+  EXPECT_EQ(t.at(0, kRead).unfinished(), 1U);
+  EXPECT_TRUE(std::isinf(t.settled_percentile_us(0, kRead, 0.99))) << "2% have failed";
 }
 
 TEST(Timeline, NextBoundaryIsEndOfCurrentInterval) {

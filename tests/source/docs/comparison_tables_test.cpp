@@ -155,7 +155,7 @@ std::string amplification_cell(const MitigationKind& kind, const nlohmann::json&
 }
 
 TEST(MitigationsPage, TableMatchesMitigationsAndReferenceResult) {
-  constexpr const char* kMaxThroughput = "/metrics/hotspot/carried_per_s";
+  constexpr const char* kMaxThroughput = "/metrics/hotspot/max_throughput_per_s";
   constexpr const char* kImbalance = "/metrics/hotspot/node_requests/max_over_mean";
   const nlohmann::json reference = nlohmann::json::parse(
       read_entire_file(kRoot / "results/reference/kv_store/popular_keys.json"));

@@ -46,7 +46,7 @@ TEST(RowLock, OneRowIsAnMG1QueueWhoseServiceTimeIsTheHoldTime) {
   EXPECT_NEAR(m["/hotspot/lock_max"], 0.6, 0.009);
   // Poisson arrivals see the time average.
   EXPECT_NEAR(m["/locks/contended_fraction"], 0.6, 0.015);
-  EXPECT_NEAR(m["/hotspot/carried_per_s"], 1e6 / 300, 26);
+  EXPECT_NEAR(m["/hotspot/max_throughput_per_s"], 1e6 / 300, 26);
   // The lock part of the latency is the wait plus lock_hold, and the parts add up.
   const double lock_part = m["/requests/latency_parts_us/all/lock"];
   EXPECT_NEAR(lock_part, m["/locks/wait_mean_us"] + m["/locks/hold_mean_us"] - 100, 0.1);

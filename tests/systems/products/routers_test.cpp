@@ -59,7 +59,7 @@ TEST(Routers, FixedRouterQueuesAndLimitsMaxThroughput) {
                    "cluster.routers.cores=1", "cluster.routers.per_shard=0s"}};
   // The reply also waits for the router's core, so the first wait is a lower bound.
   EXPECT_GT(m["/requests/latency_parts_us/all/queue"], 0.85 * 100);
-  EXPECT_NEAR(m["/hotspot/carried_per_s"], 1 / 200e-6, 5);
+  EXPECT_NEAR(m["/hotspot/max_throughput_per_s"], 1 / 200e-6, 5);
 }
 
 TEST(Routers, RequestsDoNotAllocate) {

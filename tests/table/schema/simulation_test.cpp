@@ -157,7 +157,7 @@ TEST(SchemaTransactions, RowLockIsHeldUntilTheCommit) {
        R"(table.tables.accounts.columns.id={ "kind": "unique", "distribution":
                       { "measured": { "hottest": [{ "share": 1 }] } } })",
        "workload.arrivals.rate=400/s"}};
-  EXPECT_NEAR(m["/hotspot/carried_per_s"], 1e6 / (4 * kRead + kWrite), 2);
+  EXPECT_NEAR(m["/hotspot/max_throughput_per_s"], 1e6 / (4 * kRead + kWrite), 2);
 }
 
 TEST(SchemaTransactions, OppositeTransfersBetweenFewAccountsDoNotDeadlock) {
@@ -174,7 +174,7 @@ TEST(SchemaRebalancing, CoLocatedRowsStayTogetherWhileTheyMove) {
                   {"table.transactions.checkout.calls=1", "store.placement=slots",
                    "store.rebalance.throttle=10GB", "table.tables.items.rows=20M",
                    R"(events=[{ "at": "0.5s", "add_nodes": 1 }])"}};
-  EXPECT_GT(m["/rebalance/moved_bytes"], 1e8);
+  EXPECT_GT(m["/rebalance/sent_bytes"], 1e8);
   EXPECT_EQ(m[kSingleShard], 1);
 }
 

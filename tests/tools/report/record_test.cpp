@@ -62,7 +62,7 @@ TEST_F(DecisionRecord, ClusterSizeWithASpareNodeIsReported) {
 TEST_F(DecisionRecord, MaxThroughputWithASpareNodeHasNoCurveOfTheHealthyCluster) {
   auto section = section_of({"capacity", "c.json", "--seeds", "2", "--spare", "1"}, "n.json");
   EXPECT_EQ(section["question"], "What is the max throughput with 1 node down?");
-  EXPECT_GT(section["points"][0]["metrics"]["/metrics/hotspot/carried_per_s"]["value"], 0);
+  EXPECT_GT(section["points"][0]["metrics"]["/metrics/hotspot/max_throughput_per_s"]["value"], 0);
   EXPECT_FALSE(section.contains("load"));
 }
 

@@ -212,7 +212,7 @@ TEST(MaxThroughput, WithCoalescingExceedsTheRateThatKeepsANodeBusy) {
   const auto result = nlohmann::json::parse(say({"run", "c.json", "--json"}).out);
   EXPECT_GT(result["metrics"]["hotspot"]["node"]["max"], kSaturated);
   EXPECT_FALSE(result.contains("max_throughput")) << "nobody asked for a search";
-  EXPECT_EQ(result["doubts"].size(), 0U) << "the run does not show the predicted overload";
+  EXPECT_EQ(result["warnings"].size(), 0U) << "the run does not show the predicted overload";
   EXPECT_GT(measure_max_throughput({load_config("c.json", {}, built_in()), 0}, 0).rate, 12'000);
 }
 
@@ -321,7 +321,8 @@ TEST(GrowthWatch, ReportsASlightOverloadButNotANearlySaturatedNode) {
   const auto grows = [](const char* rate, const char* queue) {
     const ConfigFile config = fast_server_with({rate, queue});
     GrowthWatch watch{*config.first, growth_rules_of_stated_length(*config.first)};
-    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); }});
+    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); },
+                                 .measures_excess_demand = false});
     return watch.what_saturates().has_value();
   };
   for (const char* queue : {"cluster.node.queue=500", "cluster.node.queue=100000"}) {
@@ -337,7 +338,8 @@ TEST(GrowthWatch, ReportsANodeThatTurnsJobsAwayOnlyIfItIsNeverIdle) {
     const ConfigFile config =
         fast_server_with({setting, "cluster.node.queue=5", "clients.retries=0"});
     GrowthWatch watch{*config.first, growth_rules_of_stated_length(*config.first)};
-    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); }});
+    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); },
+                                 .measures_excess_demand = false});
     return watch.what_saturates().has_value();
   };
   EXPECT_FALSE(is_saturated("workload.arrivals.rate=100k/s"));
@@ -376,8 +378,8 @@ TEST(TrialPlan, TrustsAGrowingQueueSoonerTheClearerTheOverloadIs) {
 TEST(Trial, AfterARampInItsWarmupHasTheDemandThatItServes) {
   const ConfigFile config =
       fast_server_with({R"(workload.arrivals.rate=[["0s", "10k/s"], ["20ms", "50k/s"]])"});
-  const MetricValues run = simulate(*config.first, {}, {kPeakDemand, kMaxUtilization}).metrics;
-  EXPECT_NEAR(run[kPeakDemand], run[kMaxUtilization], 1e-9) << "a second run would differ";
+  const MetricValues run = simulate(*config.first, {}, {kPeakDemand, kMaxCpu}).metrics;
+  EXPECT_NEAR(run[kPeakDemand], run[kMaxCpu], 1e-9) << "a second run would differ";
   EXPECT_NEAR(run[kPeakDemand], 0.5, 0.02);
 }
 

@@ -44,7 +44,7 @@ class DecisionOf : public testing::Test {
   void add_shard_key(const std::string& key, double max_throughput, Numbers metrics) {
     metrics.insert({{kMaxThroughput, max_throughput},
                     {kOfferedRate, 1000},
-                    {kMaxUtilization, 0.5},
+                    {kMaxCpu, 0.5},
                     {kImbalance, 1.1},
                     {"/metrics/hotspot/node/mean", 0.1},
                     {"/metrics/requests/offered", 100},
@@ -288,12 +288,12 @@ TEST_F(DecisionOf, EachConditionShowsItsWinnersValueEvenIfNamesAreLong) {
 
 TEST_F(DecisionOf, RankedMetricIsFirstAndRepeatedMetricOnlyVerbose) {
   const std::string same = "/metrics/hotspot/node/hottest/0/load";
-  add({{"/x", "1"}}, {{kMaxUtilization, 0.1}, {same, 0.1}});
-  add({{"/x", "2"}}, {{kMaxUtilization, 0.2}, {same, 0.2}});
-  const RankingCriteria criteria{.rank_by = kMaxUtilization};
-  EXPECT_EQ(decided({.show = {kP99, same}}, criteria).metrics, (Texts{kMaxUtilization, kP99}));
+  add({{"/x", "1"}}, {{kMaxCpu, 0.1}, {same, 0.1}});
+  add({{"/x", "2"}}, {{kMaxCpu, 0.2}, {same, 0.2}});
+  const RankingCriteria criteria{.rank_by = kMaxCpu};
+  EXPECT_EQ(decided({.show = {kP99, same}}, criteria).metrics, (Texts{kMaxCpu, kP99}));
   EXPECT_EQ(decided({.show = {kP99, same}, .verbose = true}, criteria).metrics,
-            (Texts{kMaxUtilization, kP99, same}));
+            (Texts{kMaxCpu, kP99, same}));
 }
 
 TEST_F(DecisionOf, ShareAndCountOfOneNameGetDistinctHeadings) {
@@ -326,7 +326,7 @@ TEST_F(DecisionOf, ShardKeysGetAMatrixOfQueriesAReasonAndAFanOutTradeOff) {
 
 TEST_F(DecisionOf, OtherDesignsGetAMatrixOfQueriesIfAFanOutDiffersTwofold) {
   const auto add_with_fan_out = [&](double fan_out) {
-    add({{"/x", std::to_string(fan_out)}}, {{kMaxUtilization, 0.1 * fan_out},
+    add({{"/x", std::to_string(fan_out)}}, {{kMaxCpu, 0.1 * fan_out},
                                             {"/metrics/requests/offered", 100},
                                             {"/metrics/ops/get/offered", 90},
                                             {"/metrics/ops/get/partitions_touched", 1},
@@ -335,9 +335,9 @@ TEST_F(DecisionOf, OtherDesignsGetAMatrixOfQueriesIfAFanOutDiffersTwofold) {
   };
   add_with_fan_out(1);
   add_with_fan_out(1.9);
-  EXPECT_TRUE(decided({}, {.rank_by = kMaxUtilization}).queries.rows.empty());
+  EXPECT_TRUE(decided({}, {.rank_by = kMaxCpu}).queries.rows.empty());
   add_with_fan_out(2);
-  EXPECT_EQ(decided({}, {.rank_by = kMaxUtilization}).queries.rows.size(), 2U);
+  EXPECT_EQ(decided({}, {.rank_by = kMaxCpu}).queries.rows.size(), 2U);
 }
 
 TEST_F(DecisionOf, ReasonDoesNotPlaceThePartitionOnANodeThatNeedNotStoreIt) {

@@ -220,7 +220,7 @@ ScorecardCell judge_challenge_run(const RunRecord& run, double headroom) {
                      .errors = outcome->errors,
                      .errors_before = outcome->short_run ? 0 : outcome->errors_before,
                      .loses_data = verdict.failure == DesignCheck::data_loss,
-                     .brief_reason = verdict.holds() ? "" : verdict.cell,
+                     .brief_reason = verdict.brief_reason,
                      .reason = verdict.reason,
                      .is_streaming = outcome->is_streaming,
                      .needs = run.metrics.needs(),

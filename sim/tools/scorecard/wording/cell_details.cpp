@@ -71,7 +71,7 @@ class CellComparison {
     for (std::size_t i = 0; i < cells_.size(); ++i) grid[i + 1].push_back(cells_[i].outcome);
     add_metric(grid, "p99", kP99);
     add_metric(grid, "errors", kChallengeErrors);
-    add_metric(grid, "load imbalance", kDemandImbalance);
+    add_metric(grid, "load imbalance", kImbalance);
     add_metric(grid, "storage imbalance", kStoredImbalance);
     const auto has_move = [this](const TimedMove& move) { return is_above(move.time, 0); };
     if (is_above(kDataMoved, 0) || std::ranges::any_of(kTimedMoves, has_move))
@@ -121,7 +121,7 @@ class CellComparison {
               value_text_of(work + "/replica_reads", runs),
               work_text_of(work, "/replica_writes", runs), work_text_of(work, "/cpu_us", runs),
               value_text_of(operation + "/latency_us/p99", runs),
-              value_text_of(operation + "/latency_us/never_fraction", runs),
+              value_text_of(operation + "/error_fraction", runs),
               value_text_of(busiest_node_share_metric(name_of(operation)), runs)})
           grid.back().push_back({std::move(text)});
       }
@@ -177,7 +177,7 @@ class CellComparison {
     if (std::isnan(value)) return "-";
     if (dimension_of_metric(metric) == Dimension::bytes)
       return readable_size(value, r_.criteria.notes.size_units);
-    const bool is_capped = metric == kDemandImbalance && is_imbalance_capped(runs.runs[0]->metrics);
+    const bool is_capped = metric == kImbalance && is_imbalance_capped(runs.runs[0]->metrics);
     const bool is_estimate = runs.mean(estimate_marker_of(metric)) > 0 && !std::isinf(value);
     return (is_capped ? ">" : "") + format_table_value(metric, value) +
            (is_estimate ? " (estimate)" : "");

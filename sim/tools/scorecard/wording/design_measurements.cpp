@@ -23,13 +23,6 @@ auto first_run_of(const PointRuns& point) {
   return [&point](const std::string& metric) { return point.runs[0]->metrics[metric]; };
 }
 
-void add_demand_to_measurement(ScorecardMeasurement& measurement, const std::string& metric,
-                               const PointRuns& point) {
-  measurement.demand = point.mean(metric == kImbalance ? kDemandImbalance : kServingCpuDemand);
-  measurement.text = (is_imbalance_capped(point.runs[0]->metrics) ? ">" : "") +
-                     format_table_value(metric, measurement.demand);
-}
-
 /// The highest value in the first `challenges`.
 ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard& card,
                                          const ScoredDesign& design, const std::string& metric,
@@ -43,8 +36,8 @@ ScorecardMeasurement highest_measurement(const Ranking& ranking, const Scorecard
     highest = {value, format_table_value(metric, value), card.challenges[c]};
     if (metric == kFullestNodeBytes)
       highest.text = readable_size(value, ranking.criteria.notes.size_units);
-    if (metric == kImbalance || metric == kMeanUtilization)
-      add_demand_to_measurement(highest, metric, point);
+    if ((metric == kImbalance || metric == kMeanCpu) && is_imbalance_capped(point.runs[0]->metrics))
+      highest.text.insert(0, ">");
     for (const TimedMove& move : kTimedMoves) {
       if (metric != move.time) continue;
       highest.text = move_time_text(move, point);
@@ -86,7 +79,7 @@ std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Sc
   const std::size_t normal = card.challenges[0] == kNormalChallenge ? 1 : 0;
   add("p99", kP99, normal);
   add("imbalance", kImbalance, normal);
-  add("mean CPU", kMeanUtilization, normal);
+  add("mean CPU", kMeanCpu, normal);
   add("fullest node", kFullestNodeBytes, card.challenges.size());
   add("join moves", kJoinMovedShare, card.challenges.size());
   for (const TimedMove& move : kTimedMoves)

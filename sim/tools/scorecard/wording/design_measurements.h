@@ -15,9 +15,7 @@ struct ScorecardMeasurement {
   std::string text{"-"};
   std::string challenge{};
   std::string throttle{};  ///< that limits a move, if any
-  /// Set where saturation caps `value`: the same measure of the demand, which `text` then shows.
-  double demand{kUnknown};
-  MoveCauses causes{};  ///< of a move's time
+  MoveCauses causes{};     ///< of a move's time
 };
 
 struct MeasurementRow {

@@ -179,7 +179,7 @@ std::vector<std::string> price_metrics() {
   return {kMeanStoredBytes, kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
           kRouterCores,     kChallengeErrors,      kDashboardFreshness, kSaltedRequests,
           kMaxStoredBytes,  kUnfinishedMigrations, kChallengeMoved,     kFullestNodeBytes,
-          kMeanUtilization, kJoinMovedShare,       kRateLimitedShare,   kOtherErrorShare};
+          kMeanCpu,         kJoinMovedShare,       kRateLimitedShare,   kOtherErrorShare};
 }
 
 }  // namespace shardsim

@@ -137,8 +137,7 @@ nlohmann::ordered_json scorecards_json(const Ranking& ranking) {
                                               {"value", json_of_number(m.value)},
                                               {"text", m.text},
                                               {"challenge", m.challenge},
-                                              {"throttle", m.throttle},
-                                              {"demand", json_of_number(m.demand)}});
+                                              {"throttle", m.throttle}});
       }
     }
     const auto chosen_if = [&](bool applies) {

@@ -30,7 +30,7 @@ struct EventEffect {
 };
 
 struct EventEffects {
-  /// The baseline, between the warm-up and the first event; empty if no request ended there.
+  /// The baseline, between the warm-up and the first event; empty if no request started there.
   std::optional<EventEffect> before{};
   std::vector<EventEffect> events{};
 };

@@ -1,4 +1,4 @@
-#include "sim/tools/runs/summarize_run.h"
+#include "sim/tools/summary/summarize_run.h"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/tools/ranking/judged_runs.h"
-#include "sim/tools/runs/event_effects.h"
+#include "sim/tools/summary/event_effects.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
@@ -31,6 +31,8 @@ void summarize_demand(const MetricValues& run, const ChallengeOutcome& outcome,
               resource.is_space() && bound != ValueBound::at_least ? ValueBound::exact : bound);
   for (const SummaryField field : {SummaryField::mean_cpu_demand, SummaryField::load_imbalance})
     summary.set(field, {summary[field]}, bound);
+  // The lower bound is computed for all nodes.
+  if (run.find(kServingNodes)) summary.set(SummaryField::load_imbalance_lower_bound, {NAN});
 }
 
 void summarize_max_throughput(const RunRecord& run, ResultSummary& summary) {
@@ -46,7 +48,8 @@ void summarize_max_throughput(const RunRecord& run, ResultSummary& summary) {
 void summarize_move_time(const MetricValues& run, ResultSummary& summary) {
   const TimedMove longest = std::ranges::max(
       kTimedMoves, {}, [&](const TimedMove& move) { return run.value_or(move.time, 0); });
-  const bool is_estimate = run.value_or(longest.metric("estimated"), 0) > 0;
+  const bool is_estimate =
+      run.value_or(longest.metric("estimated"), run["/metrics/rebalance/unfinished"]) > 0;
   summary.set(SummaryField::move_time,
               {run.value_or(longest.time, run["/metrics/rebalance/duration_s"])},
               is_estimate ? ValueBound::estimate : ValueBound::exact);

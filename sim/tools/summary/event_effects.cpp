@@ -1,4 +1,4 @@
-#include "sim/tools/runs/event_effects.h"
+#include "sim/tools/summary/event_effects.h"
 
 #include <fmt/format.h>
 
@@ -6,6 +6,7 @@
 #include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <span>
 
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
@@ -33,90 +34,79 @@ double json_duration_member_s(const Json& entry, const char* member) {
 }
 
 struct TimelineInterval {
+  double offered{};
   double errors{};
+  double caused_errors{};  ///< see the metric timeline.failed_by_cause
+  double in_flight{};      ///< at its end
   double p99_us{NAN};
   double cpu{NAN};
-  double stall_us{NAN};  ///< the p99 of later intervals whose requests were waiting in this one
-  double late_errors{};
-  double caused_errors{};  ///< see the metric timeline.failed_by_cause
 };
 
-/// A timeline counts requests where they end, which may be after the next event. This moves each
-/// p99 to the last interval in which such a request can have begun. Errors without a recorded start
-/// and cause move too, if all of them are timeouts. No value moves
-/// to an interval before `first_event`, so that the requests in flight at that event do not count
-/// toward the baseline. `timeline` has the columns of all requests, or those of one operation,
-/// which lack start and cause.
-std::vector<TimelineInterval> intervals_by_request_start(const Json& metrics, const Json& timeline,
-                                                         const Json& config,
-                                                         std::size_t first_event) {
-  const Json& failed = metrics.at("requests").at("failed");
-  const double interval_s = metrics.at("timeline").at("interval_s");
-  const double min_failure_s =
-      failed.at("timeout") == failed.at("total")
-          ? json_duration_member_s(config.value("clients", Json::object()), "timeout")
-          : 0;
-  const bool has_origins = timeline.contains("failed_by_cause");
-  std::vector<TimelineInterval> all(timeline.at("failed").size());
-  for (std::size_t row = 0; row < all.size(); ++row) {
-    const auto at = [&](const char* column) -> double {
-      return timeline.contains(column) ? number_of_json(timeline[column].at(row)).value_or(NAN)
-                                       : NAN;
+/// `timeline` has the columns of all requests, or those of one operation, which lack the causes.
+std::vector<TimelineInterval> intervals_of(const Json& timeline) {
+  std::vector<TimelineInterval> all;
+  for (std::size_t row = 0; row < timeline.at("failed").size(); ++row) {
+    const auto at = [&](const char* column, double missing = NAN) {
+      const double value =
+          timeline.contains(column) ? number_of_json(timeline[column].at(row)).value_or(NAN) : NAN;
+      return std::isnan(value) ? missing : value;
     };
-    const auto earlier_by = [&](double s) -> TimelineInterval& {
-      return all[row - std::min(row < first_event ? row : row - first_event,
-                                static_cast<std::size_t>(s / interval_s))];
-    };
-    all[row].cpu = at("max_utilisation");
-    double p99_us = at("p99_us");
-    if (!has_origins) {
-      earlier_by(min_failure_s).errors += at("failed");
-      earlier_by(min_failure_s).caused_errors += at("failed");
-    } else if (row < first_event) {
-      all[row].errors = all[row].caused_errors = at("failed");
-      all[first_event].errors += at("failed_by_start") - at("failed");
-      all[first_event].caused_errors += at("failed_by_cause") - at("failed");
-    } else {
-      all[row].errors += at("failed_by_start");
-      all[row].caused_errors += at("failed_by_cause");
-      // Over 1% of errors make p99 infinite where they began, not where they ended.
-      if (std::isinf(p99_us) && 99 * at("failed") > at("completed")) p99_us = NAN;
-      if (100 * all[row].errors > at("offered")) all[row].p99_us = INFINITY;
-    }
-    TimelineInterval& begun = earlier_by(std::isfinite(p99_us) ? p99_us / 1e6 : min_failure_s);
-    begun.p99_us = std::fmax(begun.p99_us, p99_us);
-    // What began in the last interval is unknown, so what ended in it decides on recovery.
-    if (row + 1 == all.size() && row > first_event) {
-      all[row].stall_us = p99_us;
-      all[row].late_errors = at("failed");
-    }
-    for (TimelineInterval* in = &begun; std::isfinite(p99_us) && in < &all[row]; ++in)
-      in->stall_us = std::fmax(in->stall_us, p99_us);
+    // An unknown p99 then depends on requests that are stuck, which the run's own counts as failed.
+    const bool has_unfinished = at("unfinished") > 0;
+    all.push_back({.offered = at("offered"),
+                   .errors = at("failed"),
+                   .caused_errors = at("failed_by_cause", at("failed")),
+                   .in_flight = at("in_flight", 0),
+                   .p99_us = at("p99_us", has_unfinished ? INFINITY : NAN),
+                   .cpu = at("max_utilisation")});
   }
   return all;
 }
 
-/// The worst of some intervals of a timeline.
-struct TimelinePart {
-  double errors{};
-  double max_errors{};
-  double p99_us{NAN};
-  double cpu{NAN};
-  double stall_us{NAN};
-
-  TimelinePart(const std::vector<TimelineInterval>& timeline, std::size_t first, std::size_t end) {
-    for (std::size_t row = first; row < end; ++row) {
-      errors += timeline[row].caused_errors;
-      max_errors = std::max({max_errors, timeline[row].errors, timeline[row].late_errors});
-      p99_us = std::fmax(p99_us, timeline[row].p99_us);
-      stall_us = std::fmax(stall_us, timeline[row].stall_us);
-      cpu = std::fmax(cpu, timeline[row].cpu);
+/// The intervals from one event to the next, as far as the next one cannot have changed them. That
+/// event may slow down or fail the requests that are in flight when it begins.
+class TimelinePart {
+ public:
+  TimelinePart(std::span<const TimelineInterval> timeline, std::size_t first, std::size_t end)
+      : intervals_(std::from_range, timeline.subspan(first, end - first)) {
+    for (const TimelineInterval& interval : intervals_) {
+      errors += interval.caused_errors;
+      cpu = std::fmax(cpu, interval.cpu);
+    }
+    if (end < timeline.size() && !intervals_.empty()) drop_requests_in_flight();
+    for (const TimelineInterval& interval : intervals_) {
+      max_errors_ = std::max(max_errors_, interval.errors);
+      p99_us = std::fmax(p99_us, interval.p99_us);
     }
   }
 
-  bool is_worse_than(const TimelinePart& quiet) const {
-    return max_errors > 2 * quiet.max_errors || std::fmax(p99_us, stall_us) > 2 * quiet.p99_us;
+  /// The intervals up to the last that has over twice the errors or the p99 of `quiet`.
+  std::size_t abnormal_intervals(const TimelinePart& quiet) const {
+    const auto last = std::find_if(intervals_.rbegin(), intervals_.rend(), [&](const auto& i) {
+      return i.errors > 2 * quiet.max_errors_ || i.p99_us > 2 * quiet.p99_us;
+    });
+    return static_cast<std::size_t>(intervals_.rend() - last);
   }
+  std::size_t size() const { return intervals_.size(); }
+
+  double errors{};
+  double p99_us{NAN};
+  double cpu{NAN};
+
+ private:
+  void drop_requests_in_flight() {
+    double in_flight = intervals_.back().in_flight;
+    for (; intervals_.size() > 1 && 100 * in_flight > intervals_.back().offered;
+         intervals_.pop_back())
+      in_flight -= intervals_.back().offered;
+    // The remaining ones are too few to set a p99, but not to be the interval's only errors.
+    TimelineInterval& last = intervals_.back();
+    last.errors =
+        std::max(last.errors - std::max(in_flight, 0.0), std::min(last.errors, last.caused_errors));
+  }
+
+  std::vector<TimelineInterval> intervals_;
+  double max_errors_{};
 };
 
 /// The steps of the request rate within the run. A longer schedule is a load curve, whose steps
@@ -218,7 +208,7 @@ class TimedEvents {
   };
 
   TimedEvents(const Json& metrics, const Json& config) {
-    if (!metrics.contains("timeline")) return;
+    if (!metrics.contains("/timeline/interval_s"_json_pointer)) return;
     interval_s_ = metrics["timeline"].at("interval_s");
     rows_ = metrics["timeline"].at("failed").size();
     warm_s_ = metrics.at("window").value("start_s", 0.0);
@@ -271,18 +261,15 @@ class TimedEvents {
 EventEffects event_effects(const Json& metrics, const Json& config) {
   const TimedEvents events{metrics, config};
   if (events.all().empty()) return {};
-  const auto timeline = intervals_by_request_start(metrics, metrics.at("timeline"), config,
-                                                   events.all().front().first);
+  const auto timeline = intervals_of(metrics.at("timeline"));
   const TimelinePart quiet = events.before_all(timeline);
   EventEffects effects;
   if (!std::isnan(quiet.p99_us))
     effects.before = {.errors = quiet.errors, .worst_p99_us = quiet.p99_us, .max_cpu = quiet.cpu};
   for (const auto& [at_s, name, first, end] : events.all()) {
-    std::size_t normal = end;
-    while (normal > first && !TimelinePart{timeline, normal - 1, normal}.is_worse_than(quiet))
-      --normal;
-    const double without_harm_s = effects.before ? 0 : NAN;
     const TimelinePart during{timeline, first, end};
+    const std::size_t normal = first + during.abnormal_intervals(quiet);
+    const double without_harm_s = effects.before ? 0 : NAN;
     effects.events.push_back(
         {.name = name,
          .at_s = at_s,
@@ -291,7 +278,7 @@ EventEffects event_effects(const Json& metrics, const Json& config) {
          .max_cpu = during.cpu,
          .recovery_s = normal == first ? without_harm_s
                                        : static_cast<double>(normal) * events.interval_s() - at_s,
-         .has_recovered = normal < end});
+         .has_recovered = normal < first + during.size()});
   }
   return effects;
 }
@@ -327,8 +314,7 @@ DataTable most_affected_operations_table(const Json& metrics, const Json& config
   for (const auto& [name, columns] : operations.items()) {
     const Json& offered = columns.at("offered");
     if (std::any_of(offered.begin(), offered.end(), [](const Json& n) { return n > 0; }))
-      timelines[name] =
-          intervals_by_request_start(metrics, columns, config, events.all().front().first);
+      timelines[name] = intervals_of(columns);
   }
   if (timelines.size() < 2) return {};
   DataTable table{
