@@ -73,10 +73,6 @@ class Batches(CommandTest):
             self.assertIn("unbatched writes", self.words(*options, **SHORT))
             self.assertIn(f"5 {noun} per write", self.words(*options, write_batch=5, **SHORT))
 
-    def test_sweep_of_batches_warns_that_throughput_counts_requests(self):
-        self.say("check", {"system": "time_series"}, "--over=write_batch=1,20")
-        self.assertIn("count a batch as one request", " ".join(self.notes.split()))
-
     def test_conflicts_are_errors(self):
         self.assertIn("keep only one", self.words("check", "time_series", write_batch=2, write_devices=2, status=2))
         (self.folder / "t.csv").write_text("time,key\n0,a\n1,b\n")

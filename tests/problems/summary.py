@@ -78,6 +78,23 @@ class Values(SummaryTest):
         result = self.stored(events=[{"at": "10s", "crash": [0]}], clients={"timeout": "5s"}, failure_detection="1min")
         self.assertEqual([result["bounds"]["worst_p99_us"], result["bounds"]["recovery_s"]], ["unbounded", "at_least"])
 
+    def test_worst_p99_of_an_overload_is_that_of_its_last_requests(self):
+        # Each node gets 2 s of work per second for 3 s, so its last requests wait for 3 s.
+        steps = [["0s", 600], ["3s", round(2 * 6 / REQUEST_S)], ["6s", 60]]
+        text = self.say("run", PLAIN, "--out=r", clients={"timeout": "20s"},
+                        **{"workload.arrivals.rate": steps, "cluster.node.queue": 100000})
+        overload = next(line for line in text.splitlines() if line.strip().startswith("rate:"))
+        self.assert_within(float(overload.split()[4].removesuffix("s")), 3, 0.15)
+
+    def test_brief_last_interval_shows_no_recovery(self):
+        slow = [{"at": "3s", "slow": [0], "factor": 100, "for": "20s"}]
+        result = self.stored(rate=30, duration="11.01s", events=slow, clients={"timeout": "20s"})
+        self.assertEqual(result["bounds"]["recovery_s"], "at_least")
+
+    def test_skewed_overload_is_not_blamed_on_all_nodes(self):
+        text = self.say("run", PLAIN, "--out=r", rate=5500, strategy="ring", vnodes=1)
+        self.assertIn("uneven placement", text)
+
     def test_missed_slo_fails_everywhere_in_the_file(self):
         result = self.stored(slo=["p99 < 0.5ms"])
         self.assertEqual([result["summary"]["holds"], result["assessment"]["designs"][0]["holds"]], [0, False])

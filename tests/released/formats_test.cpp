@@ -104,7 +104,7 @@ std::vector<std::string> places_after_migration(std::string pointer) {
 TEST_F(StoredFormat, MigrationKeepsEveryNumberOfEveryRelease) {
   // These contradicted other values of the file, from which the migration derives them.
   const std::regex corrected{
-      "^/metrics/.*/(throughput_per_s|availability)$|/measurements/[0-9]+/value$"};
+      "/metrics/.*(throughput_per_s|availability)$|/measurements/[0-9]+/value$"};
   for (const std::filesystem::path& file : files_of_all_releases()) {
     const auto before = nlohmann::json::parse(read_entire_file(file)).flatten();
     const auto after = nlohmann::json::parse(output_of({"migrate", file})).flatten();
@@ -143,6 +143,35 @@ TEST_F(StoredFormat, OverloadedResultGetsTheImbalanceOfItsDemandAndASummary) {
   const Json rows = migrated("scorecard/summary.json")["summary"];
   EXPECT_EQ(rows.at(1)["challenge"], "hot reads");
   EXPECT_EQ(rows.at(1)["load_imbalance"], before["demand"]["max_over_mean"]);
+}
+
+TEST_F(StoredFormat, SweepListsTheDemandOfItsMigratedResults) {
+  const Json run = migrated("scorecard/summary.json")["points"][1];
+  const Json hotspot = migrated("scorecard/001_ring_hot-reads.json")["metrics"]["hotspot"];
+  EXPECT_GT(hotspot["node"]["max"], 1);
+  EXPECT_EQ(run["metrics"]["/metrics/hotspot/node/max"], hotspot["node"]["max"]);
+  EXPECT_EQ(run["metrics"]["/metrics/hotspot/served/max"], 1);
+
+  const Json replica_sets = migrated(releases_ / "2cbf60eb/schema/summary.json")["summary"][0];
+  EXPECT_EQ(
+      replica_sets["load_imbalance"],
+      migrated(releases_ / "2cbf60eb/schema/000_by-notes.id.json")["summary"]["load_imbalance"]);
+}
+
+TEST_F(StoredFormat, RatesOfBatchedWritesCountRecords) {
+  const Json before = json_in("plain.json")["metrics"];
+  edit("plain.json", [](Json& result) { result["config"]["kv_store"]["write_batch"] = 10; });
+  const double first = before["ops"].front()["offered_per_s"];
+  const double all = before["requests"]["offered_per_s"];
+  EXPECT_NEAR(migrated("plain.json")["summary"]["offered_per_s"], all + 9 * first, 1e-5 * 10 * all);
+}
+
+TEST_F(StoredFormat, AnswerKeepsItsProse) {
+  edit("sweep/summary.json", [](Json& sweep) {
+    sweep["config"]["answer"] = "Our rebalance.moved_bytes is {rebalance.moved_bytes}.";
+  });
+  EXPECT_EQ(migrated("sweep/summary.json")["config"]["answer"],
+            "Our rebalance.moved_bytes is {rebalance.sent_bytes}.");
 }
 
 TEST_F(StoredFormat, SaturatedResultWithoutDemandHasLowerBounds) {

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/cluster/stated_assumptions.h"
 #include "sim/tools/config/node_rate.h"
 #include "sim/tools/config/resolver.h"
 
@@ -31,14 +30,6 @@ std::vector<Problem> sweep_caveats(const ConfigFile& config) {
     warnings.push_back({Problem::Kind::warning, kNodeRateSetting,
                         "it applies at each value size, so larger values take no more CPU time",
                         "state /cluster/node/service instead", config.file});
-  }
-  const char* batch = config.first->system_part<StatedAssumptions>().usual_batch().pointer;
-  if (batch != nullptr && !config.first->challenge.on && differs_between_points(config, batch)) {
-    warnings.push_back({Problem::Kind::warning, batch,
-                        "ops/s and max throughput count a batch as one request, so they are not "
-                        "comparable between batch sizes",
-                        "compare the CPU utilization, as with --rank-by hotspot.node.max",
-                        config.file});
   }
   return warnings;
 }

@@ -20,6 +20,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/values/metric_values.h"
+#include "sim/tools/values/served_cpu.h"
 
 namespace shardsim {
 
@@ -119,9 +120,9 @@ class BottleneckDiagnoser {
 
   /// Several nodes may be saturated, so the longest waits need not be at the most overloaded one.
   std::string loaded_node_clause(std::uint32_t node, double utilization) const {
-    if (max_cpu_ > 1 && utilization > kLimitingUtilization)
+    if (m_[kMaxCpu] > 1 && utilization > kLimitingUtilization)
       return fmt::format("node {:.0f} needs {} of its CPU", m_[kBusiestNode],
-                         format_percent(max_cpu_));
+                         format_percent(m_[kMaxCpu]));
     return fmt::format("node {} at {} CPU", node, format_percent(utilization));
   }
 
@@ -426,13 +427,13 @@ class BottleneckDiagnoser {
           Bottleneck::hot_core, fmt::format("hot core at {} utilization", format_percent(core_)),
           more_cores_do_not_help() + " a hot key; a cache, salting or a finer partition key do."};
     }
-    const double mean_cpu = m_[kMeanCpu];
+    const double mean_cpu = mean_served_cpu(m_);
     const bool by_shard = m_[kNodesPerShard] > 1;
     const auto on_node = [&](Bottleneck what, const std::string& cause, const char* advice) {
       return Finding{
           what, cause + ": " + loaded_node_clause(wait.node.value_or(0), wait.node_cpu),
           fmt::format("Mean CPU{} is {}. {}", by_shard ? " of each shard's busiest node" : "",
-                      format_percent(mean_cpu), advice)};
+                      format_percent(m_[kMeanCpu]), advice)};
     };
     if (wait.key && wait.key_share_of_waits >= kHotShareOfNode) {
       return on_node(Bottleneck::hot_key, hot_item_text("key ", *wait.key),
@@ -477,7 +478,8 @@ class BottleneckDiagnoser {
     if (part == "queue" || (has_high_error_rate() && max_cpu_ > kLimitingUtilization)) {
       return diagnose_wait({.cause = is_disk_saturated() ? WaitCause::disk : WaitCause::cpu,
                             .at_router = routers_ > max_cpu_,
-                            .node = static_cast<std::uint32_t>(m_.value_or(kBusiestNode, 0)),
+                            .node = static_cast<std::uint32_t>(
+                                m_.value_or("/metrics/hotspot/served/hottest/0/id", 0)),
                             .node_cpu = max_cpu_});
     }
     if (part == "lock") return diagnose_lock_wait();
@@ -517,7 +519,7 @@ class BottleneckDiagnoser {
   const Scenario& scenario_;
   const double offered_{m_["/metrics/requests/offered"]};
   const double failed_{error_rate_of_cause("total")};
-  const double max_cpu_{m_[kMaxCpu]};
+  const double max_cpu_{max_served_cpu(m_)};
   const double consumer_{m_[kMaxConsumerUtilization]};
   const double core_{m_.value_or(kMaxCoreUtilization, 0)};
   const double lock_{m_.value_or(kMaxLockUtilization, 0)};
@@ -540,16 +542,16 @@ std::string_view name_of(Bottleneck what) {
 
 std::optional<SlowNode> find_slow_node(const Json& metrics) {
   constexpr double kMinSlowdown = 1.5;
-  const std::vector<double> busy = read_json_number_list(metrics, "/hotspot/node/loads");
+  const std::vector<double> busy = read_json_number_list(metrics, "/hotspot/served/loads");
   const std::vector<double> requests =
-      read_json_number_list(metrics, "/hotspot/node_requests/loads");
+      read_json_number_list(metrics, "/hotspot/served/node_requests/loads");
   if (busy.empty() || busy.size() != requests.size()) return {};
-  if (metrics.value("/hotspot/node/loads_by"_json_pointer, Json{}) != "id") return {};
+  if (metrics.value("/hotspot/served/loads_by"_json_pointer, Json{}) != "id") return {};
   std::vector<double> per_request;
   for (std::size_t i = 0; i < busy.size(); ++i) {
     if (requests[i] > 0) per_request.push_back(busy[i] / requests[i]);
   }
-  const std::size_t id = metrics.value("/hotspot/node/hottest/0/id"_json_pointer, busy.size());
+  const std::size_t id = metrics.value("/hotspot/served/hottest/0/id"_json_pointer, busy.size());
   if (per_request.size() < 3 || id >= busy.size() || !(requests[id] > 0)) return {};
   std::ranges::sort(per_request);
   const double times = busy[id] / requests[id] / per_request[per_request.size() / 2];

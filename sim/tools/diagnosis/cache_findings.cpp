@@ -11,6 +11,7 @@
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/values/metric_values.h"
+#include "sim/tools/values/served_cpu.h"
 
 namespace shardsim {
 
@@ -68,7 +69,7 @@ std::string describe_cache_use(const MetricValues& run) {
 std::optional<Diagnosis> diagnose_saturated_caches(const MetricValues& run) {
   const double cpu = run.value_or(kMaxCacheUtilization, 0);
   const double network = run.value_or(kCacheInterfaceUtilization, 0);
-  if (std::max(cpu, network) <= std::max(kLimitingUtilization, run[kMaxCpu])) return {};
+  if (std::max(cpu, network) <= std::max(kLimitingUtilization, max_served_cpu(run))) return {};
   return cpu >= network ? diagnose_cache_cpu(run) : diagnose_cache_interface(run);
 }
 

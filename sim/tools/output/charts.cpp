@@ -293,7 +293,7 @@ std::string_view utilization_character(double utilization, bool utf8) {
 
 std::string utilization_sparkline(const MetricValues& metrics) {
   constexpr std::size_t kMaxColumns = 24;
-  const std::vector<double> loads = metrics.number_list(kNodeLoads);
+  const std::vector<double> loads = metrics.number_list("/metrics/hotspot/node/loads");
   const std::size_t together = (loads.size() + kMaxColumns - 1) / kMaxColumns;
   std::string line;
   for (std::size_t i = 0; i < loads.size(); i += together) {

@@ -31,10 +31,10 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// "79.0% over 1.00s"; empty for a steady run, whose peak is noise.
+/// "79.0% over 1.00s"; empty for a steady run, whose peak is noise, and for an overloaded one.
 std::string peak_cpu_text(const Result& result, const MetricValues& m) {
   const double peak = m[kPeakUtilization];
-  if (std::isnan(peak) ||
+  if (std::isnan(peak) || m[kMaxCpu] > 1 ||
       !(is_distinct_peak(peak, m[kMaxCpu]) || changes_during_run(Json::parse(result.config))))
     return {};
   return format_percent(peak) + " over " + format_duration(m["/metrics/hotspot/peak/interval_s"]);

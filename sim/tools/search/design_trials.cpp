@@ -14,6 +14,7 @@
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/trials.h"
 #include "sim/tools/values/measured_throughput.h"
+#include "sim/tools/values/served_cpu.h"
 
 namespace shardsim {
 
@@ -37,11 +38,11 @@ bool fails_on_any_cluster(const LoadOutcome& failed, const Spare& spare) {
   // No size relieves routers or a quota, unless retries due to saturated nodes load them.
   const BusiestPart shared = cluster_wide_bottleneck(run);
   if (shared.busy > kSaturated && shared.setting != kCacheCountSetting &&
-      run[kMaxCpu] < kLimitingUtilization)
+      max_served_cpu(run) < kLimitingUtilization)
     return true;
   return (failed.needs.bound == DemandBound::lower ||
           has_errors_without_load(failed, kLimitingUtilization)) &&
-         run[kMeanCpu] < kIdleUtilization && failed.space_usage <= 1;
+         mean_served_cpu(run) < kIdleUtilization && failed.space_usage <= 1;
 }
 
 bool bounds_latency(std::span<const Expectation> slo) {

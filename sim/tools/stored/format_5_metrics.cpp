@@ -43,6 +43,35 @@ void migrate_request_metrics(Json& requests) {
     requests["throughput_per_s"] = Json(requests["goodput_per_s"]);
 }
 
+void scale_stored_rate(Json& json, const std::string& pointer, double factor) {
+  if (const double rate = stored_number_at(json, pointer); rate > 0)
+    json[Json::json_pointer{pointer}] = rounded_metric(rate * factor);
+}
+
+/// These rates counted a write batch as one request. A system's first operation is its write.
+void count_records_of_batches(Json& result) {
+  const std::string system = result.at("config").value("system", "");
+  const double batch =
+      stored_number_at(result, "/config/" + escape_pointer_segment(system) + "/write_batch");
+  Json& metrics = result["metrics"];
+  const double offered_before = stored_number_at(metrics, "/requests/offered_per_s");
+  if (!(batch > 1 && offered_before > 0)) return;
+  Json& write = metrics.at("ops").front();
+  Json& all = metrics["requests"];
+  for (const char* name : {"offered_per_s", "throughput_per_s", "goodput_per_s"}) {
+    const double requests = write.at(name).get<double>();
+    write[name] = rounded_metric(batch * requests);
+    all[name] = rounded_metric(all.at(name).get<double>() + (batch - 1) * requests);
+  }
+  const double factor = all["offered_per_s"].get<double>() / offered_before;
+  scale_stored_rate(metrics, "/hotspot/carried_per_s", factor);
+  scale_stored_rate(result, "/max_throughput/rate_per_s", factor);
+  if (result.contains("max_throughput")) result["max_throughput"]["requests_per_op"] = 1 / factor;
+  for (std::size_t i = 0; i < result.value("max_throughput_per_s", Json::array()).size(); ++i)
+    scale_stored_rate(result, "/max_throughput_per_s/" + std::to_string(i), factor);
+  for (const char* outdated : {"summary", "bounds"}) result.erase(outdated);
+}
+
 /// Replaces the served load in `node` with `scale` times the stored loads of the demand. The file
 /// has no weights, so statistics that need them are null.
 void use_demand_of_nodes(Json& node, const Json& demand, double scale) {
@@ -176,8 +205,9 @@ void migrate_timeline(Json& metrics, const Json& config) {
 }  // namespace
 
 void migrate_metrics_of_format_5(Json& result) {
-  Json& metrics = result.at("metrics");
-  if (!metrics.contains("requests")) return;  // a lab study
+  if (!result.at("metrics").contains("requests")) return;  // a lab study
+  count_records_of_batches(result);
+  Json& metrics = result["metrics"];
   migrate_request_metrics(metrics["requests"]);
   if (metrics.contains("ops")) {
     for (Json& operation : metrics["ops"]) migrate_request_metrics(operation);

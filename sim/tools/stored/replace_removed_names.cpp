@@ -25,7 +25,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::string_view kMembersWithSettings =
     "setting pointer columns overrides assumed precedence";
 /// The members of a config that mention metrics.
-constexpr std::string_view kMembersWithMetrics = "show rank_by expect objective slo answer matters";
+constexpr std::string_view kMembersWithMetrics = "show rank_by expect objective slo matters";
 /// The members in which the tools name metrics.
 constexpr std::string_view kMembersWithPointers = "metric metrics pointer decided_by columns";
 
@@ -88,6 +88,16 @@ void replace_names_below(Json& json, const std::string& path) {
   }
 }
 
+/// An answer is the user's prose, which names metrics only in braces.
+std::string answer_with_current_metrics(std::string answer) {
+  for (std::size_t open = answer.find('{'); open != std::string::npos;
+       open = answer.find('{', open + 1)) {
+    const std::size_t length = std::min(answer.find('}', open), answer.size()) - open;
+    answer.replace(open, length, text_with_current_metrics(answer.substr(open, length)));
+  }
+  return answer;
+}
+
 /// Keys that are pointers name metrics anywhere, and texts do below certain members.
 void replace_metrics_below(Json& json, bool texts_name_metrics) {
   if (json.is_string() && texts_name_metrics)
@@ -99,6 +109,8 @@ void replace_metrics_below(Json& json, bool texts_name_metrics) {
   Json renamed = Json::object();
   for (const auto& member : json.items()) {
     const std::string& key = member.key();
+    if (key == "answer" && member.value().is_string())
+      member.value() = answer_with_current_metrics(member.value().get<std::string>());
     replace_metrics_below(member.value(), texts_name_metrics ||
                                               is_listed(key, kMembersWithMetrics) ||
                                               is_listed(key, kMembersWithPointers));
@@ -217,6 +229,7 @@ void replace_removed_metrics(const StoredFile& file) {
     const std::string path = pointer_without_indexes(assignment.substr(0, assignment.find('=')));
     if (is_listed(path.substr(path.rfind('/') + 1), kMembersWithMetrics))
       entry = text_with_current_metrics(assignment);
+    if (path == "/answer") entry = answer_with_current_metrics(assignment);
   }
 }
 

@@ -63,12 +63,14 @@ std::vector<TimelineInterval> intervals_of(const Json& timeline) {
   return all;
 }
 
-/// The intervals from one event to the next, as far as the next one cannot have changed them. That
-/// event may slow down or fail the requests that are in flight when it begins.
+/// The worst of the intervals from one event to the next. The next event may slow down or fail the
+/// requests that are in flight when it begins, so these do not count in a part that is normal then.
 class TimelinePart {
  public:
-  TimelinePart(std::span<const TimelineInterval> timeline, std::size_t first, std::size_t end)
-      : intervals_(std::from_range, timeline.subspan(first, end - first)) {
+  /// `quiet` is the baseline, or null for the baseline itself.
+  TimelinePart(std::span<const TimelineInterval> timeline, std::size_t first, std::size_t end,
+               const TimelinePart* quiet)
+      : intervals_(std::from_range, timeline.subspan(first, end - first)), quiet_(quiet) {
     for (const TimelineInterval& interval : intervals_) {
       errors += interval.caused_errors;
       cpu = std::fmax(cpu, interval.cpu);
@@ -80,11 +82,10 @@ class TimelinePart {
     }
   }
 
-  /// The intervals up to the last that has over twice the errors or the p99 of `quiet`.
-  std::size_t abnormal_intervals(const TimelinePart& quiet) const {
-    const auto last = std::find_if(intervals_.rbegin(), intervals_.rend(), [&](const auto& i) {
-      return i.errors > 2 * quiet.max_errors_ || i.p99_us > 2 * quiet.p99_us;
-    });
+  /// The number of intervals up to the last abnormal one.
+  std::size_t abnormal_intervals() const {
+    const auto last = std::find_if(intervals_.rbegin(), intervals_.rend(),
+                                   [this](const auto& interval) { return is_abnormal(interval); });
     return static_cast<std::size_t>(intervals_.rend() - last);
   }
   std::size_t size() const { return intervals_.size(); }
@@ -94,11 +95,17 @@ class TimelinePart {
   double cpu{NAN};
 
  private:
+  bool is_abnormal(const TimelineInterval& interval) const {
+    return quiet_ != nullptr &&
+           (interval.errors > 2 * quiet_->max_errors_ || interval.p99_us > 2 * quiet_->p99_us);
+  }
+
   void drop_requests_in_flight() {
     double in_flight = intervals_.back().in_flight;
-    for (; intervals_.size() > 1 && 100 * in_flight > intervals_.back().offered;
-         intervals_.pop_back())
+    for (; size() > 1 && 100 * in_flight > intervals_.back().offered; intervals_.pop_back()) {
+      if (is_abnormal(intervals_[size() - 2])) return;
       in_flight -= intervals_.back().offered;
+    }
     // The remaining ones are too few to set a p99, but not to be the interval's only errors.
     TimelineInterval& last = intervals_.back();
     last.errors =
@@ -106,6 +113,7 @@ class TimelinePart {
   }
 
   std::vector<TimelineInterval> intervals_;
+  const TimelinePart* quiet_;
   double max_errors_{};
 };
 
@@ -212,6 +220,7 @@ class TimedEvents {
     interval_s_ = metrics["timeline"].at("interval_s");
     rows_ = metrics["timeline"].at("failed").size();
     warm_s_ = metrics.at("window").value("start_s", 0.0);
+    whole_rows_ = row_of(metrics["window"].value("end_s", 0.0));
     std::map<std::size_t, Event> by_row;
     const Json markers = config_event_markers(config);
     for (const Json& marker : markers) {
@@ -235,13 +244,15 @@ class TimedEvents {
   }
 
   const std::vector<Event>& all() const { return events_; }
+  /// The intervals without a last one that the end of the run cuts short.
+  std::size_t whole_rows() const { return whole_rows_; }
   double interval_s() const { return interval_s_; }
   /// An interval with a part of the warm-up is better than no baseline.
   TimelinePart before_all(const std::vector<TimelineInterval>& timeline) const {
     const std::size_t end = events_.front().first;
     return {timeline,
-            std::min(row_of(warm_s_ + 0.999 * interval_s_), std::max<std::size_t>(end, 1) - 1),
-            end};
+            std::min(row_of(warm_s_ + 0.999 * interval_s_), std::max<std::size_t>(end, 1) - 1), end,
+            nullptr};
   }
 
  private:
@@ -252,6 +263,7 @@ class TimedEvents {
 
   double interval_s_{};
   std::size_t rows_{};
+  std::size_t whole_rows_{};
   double warm_s_{};
   std::vector<Event> events_;
 };
@@ -267,9 +279,9 @@ EventEffects event_effects(const Json& metrics, const Json& config) {
   if (!std::isnan(quiet.p99_us))
     effects.before = {.errors = quiet.errors, .worst_p99_us = quiet.p99_us, .max_cpu = quiet.cpu};
   for (const auto& [at_s, name, first, end] : events.all()) {
-    const TimelinePart during{timeline, first, end};
-    const std::size_t normal = first + during.abnormal_intervals(quiet);
-    const double without_harm_s = effects.before ? 0 : NAN;
+    const TimelinePart during{timeline, first, end, &quiet};
+    const std::size_t normal = first + during.abnormal_intervals();
+    const double without_harm_s = std::isfinite(quiet.p99_us) ? 0 : NAN;
     effects.events.push_back(
         {.name = name,
          .at_s = at_s,
@@ -278,7 +290,8 @@ EventEffects event_effects(const Json& metrics, const Json& config) {
          .max_cpu = during.cpu,
          .recovery_s = normal == first ? without_harm_s
                                        : static_cast<double>(normal) * events.interval_s() - at_s,
-         .has_recovered = normal < first + during.size()});
+         .has_recovered =
+             normal == first || normal < std::min(first + during.size(), events.whole_rows())});
   }
   return effects;
 }
@@ -323,8 +336,9 @@ DataTable most_affected_operations_table(const Json& metrics, const Json& config
     double highest_ratio = 2;
     std::vector<TableCell> row;
     for (const auto& [operation, timeline] : timelines) {
-      const double before_us = events.before_all(timeline).p99_us;
-      const double during_us = TimelinePart{timeline, event.first, event.end}.p99_us;
+      const TimelinePart quiet = events.before_all(timeline);
+      const double before_us = quiet.p99_us;
+      const double during_us = TimelinePart{timeline, event.first, event.end, &quiet}.p99_us;
       if (!(during_us / before_us > highest_ratio)) continue;
       highest_ratio = during_us / before_us;
       row = {event.name, operation, format_value(kP99, before_us), format_value(kP99, during_us)};

@@ -12,6 +12,7 @@
 #include "sim/metrics/window_metrics.h"
 #include "sim/scenario/resources.h"
 #include "sim/tools/values/hot_key_metrics.h"
+#include "sim/tools/values/served_cpu.h"
 
 namespace shardsim {
 
@@ -57,7 +58,8 @@ BusiestPart most_utilized_resource(const MetricValues& run,
   BusiestPart most{.busy = -1};
   for (const ResourceDescription& r : kResourceKinds) {
     if (r.is_space()) continue;
-    const double utilization = run.value_or(r.utilization, 0);
+    const double utilization = r.kind == ResourceKind::cpu ? std::fmax(max_served_cpu(run), 0)
+                                                           : run.value_or(r.utilization, 0);
     if (counts(r) && utilization > most.busy) most = {r.noun, utilization, r.setting};
   }
   return most;
@@ -69,7 +71,7 @@ std::string_view limit_hidden_from_automatic_salts(const MetricValues& run) {
   const auto limits = [&](const char* utilization) {
     return run.find(utilization).value_or(0) >= kLimitingUtilization;
   };
-  if (limits(kMaxCpu)) return {};
+  if (limits("/metrics/hotspot/served/max")) return {};
   if (limits(kMaxLockUtilization)) return "a row lock";
   if (limits(kMaxCoreUtilization)) return "a single core";
   if (limits(kKeyRateUtilization)) return "a key's rate limit";

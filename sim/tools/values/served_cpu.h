@@ -1,0 +1,22 @@
+#pragma once
+
+// The nodes' CPU utilization. Unlike kMaxCpu and kMeanCpu, which are demands, it can be compared
+// with the utilization of other resources in an overload.
+
+#include <algorithm>
+
+#include "sim/tools/values/metric_values.h"
+
+namespace shardsim {
+
+/// A sweep keeps only the demand of its runs, which then stands in.
+inline double max_served_cpu(const MetricValues& run) {
+  return run.value_or("/metrics/hotspot/served/max", std::min(run[kMaxCpu], 1.0));
+}
+
+inline double mean_served_cpu(const MetricValues& run) {
+  return run.value_or("/metrics/hotspot/served/serving_nodes/mean",
+                      run.value_or("/metrics/hotspot/served/mean", std::min(run[kMeanCpu], 1.0)));
+}
+
+}  // namespace shardsim
