@@ -17,8 +17,9 @@ export function timelineRows({ timeline: t, challenge }) {
   // A challenge's window may end within the last interval.
   const left = (i) => challenge?.window_end_s - t.start_s[i];
   const length = (i) => (i === t.start_s.length - 1 && left(i) > 0 ? Math.min(left(i), t.interval_s) : t.interval_s);
-  // The rates of an interval are unknown while over 1% of its requests have not ended.
-  const rate = (counts, i) => (99 * t.unfinished?.[i] > t.completed[i] + t.failed[i] ? NaN : counts[i] / length(i));
+  // An interval's rates are unknown while over 1% of its requests are unfinished, unless far more have failed.
+  const isOpen = (i) => 99 * t.unfinished?.[i] > t.completed[i] + t.failed[i] && 5 * t.unfinished[i] > t.failed[i];
+  const rate = (counts, i) => (isOpen(i) ? NaN : counts[i] / length(i));
   return t.start_s.map((start, i) => ({
     start_s: start,
     completed_per_s: rate(t.completed, i),
@@ -386,7 +387,7 @@ export function timeline(section) {
       'The run is sampled; p99 holds its last value between samples.',
     measured((us) => us === 'Infinity') && '“Unbounded” means that more than 1% of the requests failed.',
     eventsOf(points).length > 0 &&
-      'Requests count where they start; a line ends where over 1% of them were unfinished.',
+      'Requests count where they start; a line ends where too many of them were unfinished.',
     section.points.some((p) => p.runs > 1) && 'Each design’s first seed is shown.',
     howMany(points, timed).trim(),
     eventsOf(points).length > labeled &&

@@ -320,10 +320,12 @@ TEST(Lab, RejectsInvalidStudyConfigs) {
       error_of(R"({"system": "lab", "expect": [{"metric": "rebalance.bytes", "at_most": 3}]})")
           .find("shardsim: error: c.json:1: /expect/0/metric: "),
       0U);
-  EXPECT_EQ(error_of(R"({"system": "lab", "expect": [{"metric": "load.best",
+  EXPECT_EQ(
+      error_of(R"({"system": "lab", "expect": [{"metric": "hotspot.node.max_over_mean",
                         "at_most": 3}]})"),
-            "shardsim: error: c.json:1: /expect/0/metric: /metrics/load/best is no metric "
-            "of the study \"placements\"; did you mean \"/metrics/strategies/0/keys/best\"?\n");
+      "shardsim: error: c.json:1: /expect/0/metric: /metrics/hotspot/node/max_over_mean is no "
+      "metric "
+      "of the study \"placements\"; did you mean \"/metrics/strategies/0/keys/max_over_mean\"?\n");
 }
 
 TEST(Lab, RejectsALabSectionInAnotherSystem) {

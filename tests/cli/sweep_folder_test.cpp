@@ -182,9 +182,9 @@ TEST_F(SweepFolders, EditedOrTruncatedResultRerunsWithWarning) {
 }
 
 TEST_F(SweepFolders, ResultsWrittenBeforeDiskFillsAreReused) {
-  // The limit is 39 KiB. Results take 34 KiB with few nodes, and 44 KiB with 1,500.
+  // The limit is 47 KiB. Results take 40 KiB with few nodes, and 55 KiB with 1,500.
   const std::string sweep = R"(sweep={"grid": {"/cluster/nodes": [3, 4, 1500]}})";
-  const Spoken full = on_a_full_disk("--set replications=1 --set '" + sweep + "'", "78");
+  const Spoken full = on_a_full_disk("--set replications=1 --set '" + sweep + "'", "94");
   EXPECT_EQ(full.status, 1) << full.out;
   EXPECT_NE(full.out.find("002_nodes-1500.json: can't be written: File too large"),
             std::string::npos)

@@ -63,7 +63,7 @@ class Units(FitTest):
                   "store": {"replication": {"replicas": 1}}}
         cell = self.cell(config, "device", **{"challenge.window": "3s", "challenge.min_requests": 0,
                                               "time_series.write_batch": batch})
-        return 1e6 * cell["hotspot"]["node"]["mean"] / cell["requests"]["offered_per_s"]
+        return 1e6 * batch * cell["hotspot"]["node"]["mean"] / cell["requests"]["offered_per_s"]
 
     def test_points_are_charged_by_size_and_dashboards_by_device(self):
         service = self.fit(POINTS, "--system=time_series")

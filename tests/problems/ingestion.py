@@ -39,7 +39,10 @@ class Batches(CommandTest):
     def test_write_devices_forms_the_same_batches(self):
         cells = [self.cell(ingest("time_series", {"write": rate}, **own), "plain")
                  for rate, own in ((1600, {"write_batch": 16}), (100, {"write_devices": 16}))]
-        for part in ("ops", "time_series", "hotspot"):
+        self.assertEqual([cell["ops"]["write"]["offered_per_s"] for cell in cells], [1600, 100])  # as stated
+        for name in ("offered", "latency_us"):
+            self.assertEqual(cells[0]["ops"]["write"][name], cells[1]["ops"]["write"][name])
+        for part in ("time_series", "hotspot"):
             self.assertEqual(cells[0][part], cells[1][part])
 
     def test_hot_device_keeps_its_reports(self):

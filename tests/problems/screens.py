@@ -88,7 +88,8 @@ class Screens(CommandTest):
     def test_event_names_the_operation_that_suffers_most(self):
         # A read takes the two fastest replicas of three, while a write waits for the slow one.
         config = {"duration": "6s", "cluster": {"nodes": 3}, "events": [{"at": "3s", "slow": [0], "factor": 20}],
-                  "workload": {"mix": {"get": 0.5, "put": 0.5}, "arrivals": {"rate": 200}}}
+                  "workload": {"mix": {"get": 0.5, "put": 0.5}, "arrivals": {"rate": 400}},
+                  "metrics": {"interval": "3s"}}  # enough requests for the p99 of an interval
         words = self.words("run", config, **{"consistency.reads": "QUORUM", "consistency.writes": "ALL"})
         self.assertRegex(words, r"p99 before during slow node 0, factor: 20 put \d\.\d+ms \d\d\.\dms")
 

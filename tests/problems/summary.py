@@ -14,6 +14,7 @@ PLAIN = {name: TINY[name] for name in ("system", "cluster", "store", "workload")
 # The hottest key gets 40% of the requests, and its node a sixth of the rest: 50% in all, or 3 times the mean.
 HOT = {"workload.keys": {"count": 20000, "distribution": {"measured": {"hottest": [{"share": 0.4}], "exponent": 0}}}}
 REQUEST_S = 0.00103  # the get, and the default 20 us to coordinate it and 10 us to read a KiB
+UNDETECTED = {"cluster.failure_detection": "1min"}
 JOIN = {"events": [{"at": "2s", "add_nodes": 2}], "data_size": "8GB", "throttle": "1MB/s"}
 
 
@@ -75,7 +76,7 @@ class Values(SummaryTest):
         self.assertEqual([lasting["summary"]["recovery_s"], lasting["bounds"]["recovery_s"]], [8, "at_least"])
 
     def test_outage_whose_requests_have_not_yet_timed_out_has_not_ended(self):
-        result = self.stored(events=[{"at": "10s", "crash": [0]}], clients={"timeout": "5s"}, failure_detection="1min")
+        result = self.stored(events=[{"at": "10s", "crash": [0]}], clients={"timeout": "5s"}, **UNDETECTED)
         self.assertEqual([result["bounds"]["worst_p99_us"], result["bounds"]["recovery_s"]], ["unbounded", "at_least"])
 
     def test_worst_p99_of_an_overload_is_that_of_its_last_requests(self):
@@ -140,19 +141,23 @@ class Metrics(SummaryTest):
         self.assert_within(summary["offered_per_s"], 8000, 0.07)
         self.assert_within(summary["completed_per_s"], 8000, 0.07)
         self.assert_within(result["metrics"]["requests"]["offered"], 8000 * 5 / 10, 0.07)
-        self.assert_within(summary["max_throughput_per_s"], summary["offered_per_s"] / summary["demand_fraction"], 0.1)
+        sweep = json.loads(self.say("run", config, "--json", "--out=s", "--over=strategy=ring,jump", "--seeds=1"))
+        (found,) = json.loads(self.say("capacity", config, "--json", "--seeds=1", "-q"))["strategies"]
+        self.assertGreater(found["rate_per_s"]["value"], 8000)
+        self.assert_within(sweep["summary"][0]["max_throughput_per_s"], found["rate_per_s"]["value"], 0.1)
 
     def test_timeline_and_availability_of_a_cell_cover_the_requests_of_its_verdict(self):
         # The requests to the crashed node time out after the window has ended.
         config = TINY | {"challenges": {"crash": {"events": [{"crash": [0]}]}}}
-        metrics = self.result(config, "plain", "crash", clients={"timeout": "3s", "retries": 0}, failure_detection="1min",
+        metrics = self.result(config, "plain", "crash", clients={"timeout": "3s", "retries": 0}, **UNDETECTED,
                               **{"challenge.window": "1s", "challenge.min_requests": 1})["metrics"]
         challenge, timeline = metrics["challenge"], metrics["timeline"]
         self.assert_within(challenge["error_fraction"], 1 / 6, 0.4)
         self.assertAlmostEqual(metrics["replication"]["availability"], 1 - challenge["error_fraction"], places=5)
         first = round(challenge["window_start_s"] / timeline["interval_s"])
         self.assertEqual(sum(timeline["failed"][first:]), challenge["window_errors"])
-        self.assertEqual(sum(timeline["unfinished"]), 0)
+        self.assertEqual(sum(timeline["offered"]),
+                         sum(sum(timeline[name]) for name in ("completed", "failed", "unfinished")))
         for offered, failed, p99 in zip(timeline["offered"], timeline["failed"], timeline["p99_us"]):
             self.assertEqual(p99 == "Infinity", 100 * failed > offered)
 

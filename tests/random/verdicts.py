@@ -175,7 +175,7 @@ def main():
             counts["within 10% of saturation" if is_near else "others", outcome] += 1
             misleading += holds and bool(faults) and verdict["peak_utilization"] <= 0.8
             details = f"; {verdict['reason'] or ', '.join(faults)}; {problem}" if "only" in outcome else ""
-            print(f"seed {seed}: {outcome} ({verdict['cell']}){details}", flush=True)
+            print(f"seed {seed}: {outcome} ({verdict['brief_reason'] or 'holds'}){details}", flush=True)
     for (group, outcome), count in sorted(counts.items()):
         print(f"{group}, {outcome}: {count}")
     print(f"{misleading} hold with headroom and fail the long run")

@@ -132,7 +132,7 @@ class Application:
         for variant in ("default", "planned"):
             for workers in (0, *WORKER_COUNTS):
                 metrics = json.loads(self.simulate(variant, workers, "--json"))["metrics"]
-                cores = metrics["hotspot"]["node"]["mean"] * CORES * max(workers, 1)
+                cores = metrics["hotspot"]["served"]["mean"] * CORES * max(workers, 1)
                 yield {"application": self.name, "export": variant, "workers": workers,
                        "shards_us": round(cores / 500 * 1e6),
                        "coordinator_us": round(metrics["routers"]["cpu_per_request_us"]) if workers else 0}

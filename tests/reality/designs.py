@@ -104,7 +104,7 @@ def predict(problem: Problem, mix: str, binary: Path, folder: Path) -> Iterator[
                                       *(f"--set={setting}" for setting in settings)))
         file = folder / "r" / summary["scorecards"][0]["designs"][0]["cells"][0]["file"]
         metrics = json.loads(file.read_text())["metrics"]
-        cores = sum(load or 0 for load in metrics["hotspot"]["node"]["loads"])
+        cores = sum(load or 0 for load in metrics["hotspot"]["served"]["loads"])
         return float(1e6 * cores / metrics["requests"]["offered_per_s"])
 
     write_rows(folder / "costs.csv", input_of_fit(problem.stored(mix, "calibrate")))

@@ -201,7 +201,7 @@ def predict(binary: Path, folder: Path) -> Iterator[Prediction]:
         summary = json.loads(shardsim("run", config, "--json", "--out=r", "--jobs=1", "--design", design,
                                       "--challenge", challenge, *(f"--set={setting}" for setting in settings)))
         file = folder / "r" / summary["scorecards"][0]["designs"][0]["cells"][0]["file"]
-        loads = json.loads(file.read_text())["metrics"]["hotspot"]["node"]["loads"]
+        loads = json.loads(file.read_text())["metrics"]["hotspot"]["served"]["loads"]
         return [1e6 * load * INTERVAL_S / DEVICES for load in loads]
 
     write_rows(folder / "costs.csv", input_of_fit())

@@ -174,9 +174,9 @@ class Checker:
         if min(timeline["in_flight"][9:12]) > 1.5 * max(timeline["in_flight"][1:4]) + 100:
             return "requests pile up"
         # Clients need not notice the queue of one replica, so a busy node counts unless its load adapts to its queue.
-        if hotspot["node"]["max"] > 0.999 and not adapts_to_queues(config):
+        if hotspot["served"]["max"] > 0.999 and not adapts_to_queues(config):
             return "a node is never idle"
-        if hotspot["node"]["max"] > 0.999 and metrics["requests"]["failed"]["rejected"] > 0:
+        if hotspot["served"]["max"] > 0.999 and metrics["requests"]["failed"]["rejected"] > 0:
             return "a queue is full"
         others = [hotspot[name] for name in ("interface_max", "consumer_max", "core_max", "lock_max")]
         others += [hotspot.get("key_rate", {}).get("utilization"),

@@ -101,7 +101,7 @@ def predicted_load(binary: Path, config: dict[str, object], seeds: int) -> Load:
             command = [str(binary), "run", str(file), "--json", "--quiet", "--seed", str(seed),
                        "--out", str(file.with_name("result.json"))]
             metrics = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout)["metrics"]
-            loads.append(Load(1e6 * metrics["hotspot"]["node"]["max"] / metrics["requests"]["offered_per_s"],
+            loads.append(Load(1e6 * metrics["hotspot"]["served"]["max"] / metrics["requests"]["offered_per_s"],
                               metrics["routers"]["cpu_fraction"]))
     return Load(statistics.mean(load.busiest_us for load in loads),
                 statistics.mean(load.router_share for load in loads))

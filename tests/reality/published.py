@@ -79,7 +79,7 @@ def predicted_vcpus(binary: Path, row: Row) -> float:
         "store": {"replication": {"replicas": replicas}},
         "workload": {"arrivals": {"rate": RATE}, "mix": rates, "keys": {"count": "1M", "distribution": "uniform"},
                      "value_size": int(row["record_bytes"] or DEFAULT_RECORD_BYTES)}} | setup.config)
-    utilization = metrics["hotspot"]["node"]["max" if setup.has_primary else "mean"]
+    utilization = metrics["hotspot"]["served"]["max" if setup.has_primary else "mean"]
     cpu_s_per_record = utilization * replicas * CORES / metrics["requests"]["offered_per_s"] / setup.batch
     return float(cpu_s_per_record * sum(rates.values()))
 

@@ -24,6 +24,14 @@ OPERATIONS = {"kv_store": "get put", "time_series": "write last recent dashboard
               "analytics": "event dashboard range", "orders": "place get list update range"}
 
 
+def current_name(column):
+    """Applies the upgrade steps of CHANGELOG.md."""
+    for before, now in ((".best", ".lower_bound"), (".chance", ".random_hash"),
+                        ("latency_us.never_fraction", "error_fraction")):
+        column = column.replace(before, now)
+    return column
+
+
 def files_of(binary, system, product):
     """The header of each file, which is empty for JSON. No files if the product refuses the system."""
     mix = ",".join(f'"{name}":1' for name in OPERATIONS[system].split())
@@ -67,7 +75,7 @@ def differences(binary, system):
             yield f"{system} on {product}: {name} is {'new' if name in now else 'gone'}"
         for name in before.keys() & now.keys():
             # One seed gives no interval.
-            old = {column for column in before[name].split(",") if not column.endswith((".low", ".high"))}
+            old = {current_name(column) for column in before[name].split(",") if not column.endswith((".low", ".high"))}
             if gone := old - set(now[name].split(",")):
                 yield f"{system} on {product}: {name} has lost the columns {sorted(gone)}"
 
