@@ -50,7 +50,7 @@ CheckedRun checked_run(const std::string& config_text, const std::string& name, 
         .progress = [&](const RunProgress& progress) { audit.check_event_limit(progress.events); },
         .observer = &audit,
         .chance = run_twice,
-        .measures_excess_demand = false};
+        .measures_excess_demand = run_twice};
     const std::string metrics = run_scenario(scenario, options).metrics;
     result.requests = audit.requests();
     result.violation = audit.violation();
