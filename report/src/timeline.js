@@ -17,14 +17,13 @@ export function timelineRows({ timeline: t, challenge }) {
   // A challenge's window may end within the last interval.
   const left = (i) => challenge?.window_end_s - t.start_s[i];
   const length = (i) => (i === t.start_s.length - 1 && left(i) > 0 ? Math.min(left(i), t.interval_s) : t.interval_s);
-  // An interval's rates are unknown while over 1% of its requests are unfinished, unless far more have failed.
-  const isOpen = (i) => 99 * t.unfinished?.[i] > t.completed[i] + t.failed[i] && 5 * t.unfinished[i] > t.failed[i];
-  const rate = (counts, i) => (isOpen(i) ? NaN : counts[i] / length(i));
+  // Over 1% of unfinished requests hide an interval's throughput, and its errors if they hide its p99 too.
+  const isOpen = (i) => 99 * t.unfinished?.[i] > t.completed[i] + t.failed[i];
   return t.start_s.map((start, i) => ({
     start_s: start,
-    completed_per_s: rate(t.completed, i),
+    completed_per_s: isOpen(i) ? NaN : t.completed[i] / length(i),
     p99_us: numberOf(t.p99_us[i]),
-    failed_per_s: rate(t.failed, i),
+    failed_per_s: isOpen(i) && t.p99_us[i] === null ? NaN : t.failed[i] / length(i),
     ...(t.max_utilisation && { max_cpu_percent: percent(t.max_utilisation[i]) }),
     ...(t.moved_bytes && { moved_mb_per_s: t.moved_bytes[i] / 1e6 / length(i) }),
     ...(t.hit_ratio && { hit_percent: percent(t.hit_ratio[i]) }),

@@ -210,9 +210,9 @@ test('the timelines share their axes, and state the values at the slider’s tim
   assert.deepEqual(await textsOf('.timelines strong'), ['unbounded', p99, errors, '0', '0', '0']);
 });
 
-test('errors that come too late for the timeline are named', async () => {
+test('errors that come after the window appear where their requests start', async () => {
   await visit('#problem=orders&rate=11000');
-  assert.match(await textOf('.timelines > :nth-child(3) p'), /errors\/s; some requests fail after the window$/);
+  assert.match(await textOf('.timelines > :nth-child(3) p'), /: [1-9][\d,]* errors\/s$/);
   assert.match(await textOf('.timelines > :nth-child(4) p'), /0 errors\/s$/);
 });
 

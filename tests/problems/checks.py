@@ -8,7 +8,8 @@ class Checks(CommandTest):
     def test_batch_queries_fail_under_the_timeout_of_ordinary_requests(self):
         config = {"extends": "time_series", "clients": {"batch_timeout": None}}
         large = {"nodes": 6, "cores": 32, "devices": "700k", "batch_queries": "10/s", "challenge.window": "500ms"}
-        self.assertEqual(self.cell(config, "device", "batch queries", **large)["challenge"]["brief_reason"], "across fails")
+        self.assertEqual(self.cell(config, "device", "batch queries", **large)["challenge"]["brief_reason"],
+                         "across fails")
         batch = self.cell("time_series", "device", "batch queries", **large)["challenge"]["batch"]["across"]
         self.assertEqual((batch["started"], batch["succeeded"]), (5, 5))
 

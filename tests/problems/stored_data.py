@@ -64,7 +64,8 @@ class StoredData(CommandTest):
 
     def test_memory_limits_only_an_in_memory_product(self):
         settings = SHORT | {"rate": 200, "data_size": "3TB", "memory": "64GB"}
-        self.assertEqual(self.cell("kv_store", "ring", product="redis_cluster", **settings)["challenge"]["brief_reason"],
+        cell = self.cell("kv_store", "ring", product="redis_cluster", **settings)
+        self.assertEqual(cell["challenge"]["brief_reason"],
                          "memory full")
         self.assertEqual(self.cell("kv_store", "ring", **settings)["challenge"]["holds"], 1)
 

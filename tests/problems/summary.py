@@ -113,8 +113,9 @@ class Metrics(SummaryTest):
     def test_hotspots_are_of_the_demand_and_the_served_load_has_its_own_name(self):
         result = self.stored(rate=6000, **HOT)
         hotspot, summary = result["metrics"]["hotspot"], result["summary"]
-        self.assertEqual([hotspot["node"][name] for name in ("max_over_mean", "lower_bound", "max")],
-                         [summary[name] for name in ("load_imbalance", "load_imbalance_lower_bound", "demand_fraction")])
+        for name, field in (("max_over_mean", "load_imbalance"), ("lower_bound", "load_imbalance_lower_bound"),
+                            ("max", "demand_fraction")):
+            self.assertEqual(hotspot["node"][name], summary[field])
         self.assert_within(hotspot["node_requests"]["max_over_mean"], 3, 0.05)
         self.assert_within(hotspot["node_requests"]["mean"], 6000 * 10 / 6, 0.03)
         # One node is saturated, and each of five serves a tenth of the requests.

@@ -25,6 +25,10 @@ NOT_RUNNABLE = re.compile(r"\b(CONFIG|FILE|SYSTEM|exports|skewed)\b")
 SIMULATES = re.compile(r"shardsim (run|sweep|capacity|partition) ")
 # The upgrade step of CHANGELOG.md is to remove these.
 REMOVED_SETTINGS = re.compile(r'(,\s*)?"(follows_skew|sizing_guide)": true')
+# It is to write these successors.
+RENAMED_METRICS = {r"carried_per_s": "max_throughput_per_s", r"latency_us[./]never_fraction": "error_fraction",
+                   r"(hotspot[./]\w+[./])best": r"\1lower_bound", r"(hotspot[./]\w+[./])chance": r"\1random_hash",
+                   r"(rebalance[./])moved_bytes": r"\1sent_bytes"}
 READERS_FILES = {
     "ids.txt": "".join(f"id{i}\n" for i in range(100)),
     "keys.txt": "".join(f"key{i}\n" for i in range(100)),
@@ -43,6 +47,13 @@ def failure(command, folder, allowed=(0,)):
     """A list with the command and its output, if it fails."""
     done = run(command, folder)
     return [] if done.returncode in allowed else [f"{command}\nexited {done.returncode}:\n{done.stdout[-2000:]}"]
+
+
+def upgraded(text):
+    """Applies the upgrade steps to a config or a name."""
+    for before, now in RENAMED_METRICS.items():
+        text = re.sub(before, now, text)
+    return REMOVED_SETTINGS.sub("", text)
 
 
 def pages_of(release):
@@ -108,7 +119,7 @@ def check_configs(release, folder):
     for path in sorted((release / "configs").glob("*/*.json")):
         now = ROOT / path.relative_to(release)
         if not now.exists() or now.read_bytes() != path.read_bytes():
-            path.write_text(REMOVED_SETTINGS.sub("", path.read_text()))
+            path.write_text(upgraded(path.read_text()))
             yield from failure(["shardsim", "check", path], folder)
 
 
@@ -122,7 +133,7 @@ def check_names(release, folder):
     assert len(names) > 300, len(names)
     for name in sorted(names):
         if f"`{name}`" not in CHANGELOG:
-            yield from failure(["shardsim", "explain", name], folder)
+            yield from failure(["shardsim", "explain", upgraded(name)], folder)
     known = set(re.findall(r"--[a-z-]+", run("shardsim man", folder).stdout.replace("\\-", "-")))
     for option in sorted(set(re.findall(r"`(--[a-z-]+)", text)) - known):
         if f"`{option}`" not in CHANGELOG:
