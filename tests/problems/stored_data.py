@@ -65,8 +65,7 @@ class StoredData(CommandTest):
     def test_memory_limits_only_an_in_memory_product(self):
         settings = SHORT | {"rate": 200, "data_size": "3TB", "memory": "64GB"}
         cell = self.cell("kv_store", "ring", product="redis_cluster", **settings)
-        self.assertEqual(cell["challenge"]["brief_reason"],
-                         "memory full")
+        self.assertEqual(cell["challenge"]["brief_reason"], "memory full")
         self.assertEqual(self.cell("kv_store", "ring", **settings)["challenge"]["holds"], 1)
 
     def test_join_takes_its_bytes_at_the_binding_throttle(self):
