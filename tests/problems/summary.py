@@ -129,6 +129,14 @@ class Metrics(SummaryTest):
             self.assert_within(result["metrics"]["hotspot"]["node"]["mean"], 2 / 3 * peak * REQUEST_S / 6, 0.04)
             self.assertEqual(result["demand"]["max_over_mean"], result["summary"]["load_imbalance"])
 
+    def test_steady_run_with_pauses_shows_no_peak(self):
+        # Jobs that wait in a pause count as utilization, which is then far above the demand.
+        pauses = {"cluster.node.pauses": {"every": "20ms", "length": "10ms"}}
+        hotspot = self.stored(**pauses)["metrics"]["hotspot"]
+        self.assertGreater(hotspot["peak"]["cpu"], hotspot["node"]["max"] + 0.1)
+        for options in ((), ("--over=strategy=jump,ring", "--seeds=1", "--rank-by=p99")):
+            self.assertNotIn("peak cpu", self.say("run", PLAIN, f"--out=p{len(options)}", *options, **pauses).lower())
+
     def test_throughput_counts_successes(self):
         result = self.stored(rate=6000, **HOT)
         self.assertEqual(result["metrics"]["ops"]["get"]["throughput_per_s"], result["summary"]["completed_per_s"])

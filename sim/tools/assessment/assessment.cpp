@@ -15,6 +15,7 @@
 #include "sim/tools/scorecard/wording/cell_details.h"
 #include "sim/tools/scorecard/wording/design_price.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/values/served_cpu.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {
@@ -114,8 +115,8 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
   for (const MetricName& m : background_work_metrics())
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
-  all.insert(all.end(), {kMeanStoredBytes, kPeakDemand, kImbalanceOfAllNodes, kDemandIsCapped,
-                         kDemandIsUpperBound});
+  all.insert(all.end(), {kMeanStoredBytes, kMaxServedCpu, kPeakDemand, kImbalanceOfAllNodes,
+                         kDemandIsCapped, kDemandIsUpperBound});
   std::ranges::move(move_time_metrics(), std::back_inserter(all));
   if (config.first->challenge.on) {
     std::ranges::move(price_metrics(), std::back_inserter(all));

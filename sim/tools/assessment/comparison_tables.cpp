@@ -17,6 +17,7 @@
 #include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/summary/ranking_summary.h"
+#include "sim/tools/values/served_cpu.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {
@@ -43,7 +44,7 @@ std::vector<std::string> default_comparison_metrics(const Ranking& ranking) {
                                kDataMoved, kErrorRate};
   for (const MetricName& m : background_work_metrics()) all.push_back(m.pointer);
   const auto has_peak = [](const PointRuns& p) {
-    return is_distinct_peak(p.mean(kPeakUtilization), p.mean(kMaxCpu));
+    return is_distinct_peak(p.mean(kPeakUtilization), p.mean(kMaxServedCpu));
   };
   if (std::ranges::any_of(ranking.points, has_peak)) all.emplace_back(kPeakUtilization);
   const auto is_overloaded = [](const PointRuns& p) { return p.mean(kPeakDemand) > 1; };

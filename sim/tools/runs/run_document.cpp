@@ -24,6 +24,7 @@
 #include "sim/tools/summary/harm_lines.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/result_summary.h"
+#include "sim/tools/values/served_cpu.h"
 
 namespace shardsim {
 
@@ -35,7 +36,8 @@ using Json = nlohmann::ordered_json;
 std::string peak_cpu_text(const Result& result, const MetricValues& m) {
   const double peak = m[kPeakUtilization];
   if (std::isnan(peak) || m[kMaxCpu] > 1 ||
-      !(is_distinct_peak(peak, m[kMaxCpu]) || changes_during_run(Json::parse(result.config))))
+      !(is_distinct_peak(peak, max_served_cpu(m)) ||
+        changes_during_run(Json::parse(result.config))))
     return {};
   return format_percent(peak) + " over " + format_duration(m["/metrics/hotspot/peak/interval_s"]);
 }

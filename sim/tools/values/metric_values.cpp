@@ -71,7 +71,7 @@ std::string_view limit_hidden_from_automatic_salts(const MetricValues& run) {
   const auto limits = [&](const char* utilization) {
     return run.find(utilization).value_or(0) >= kLimitingUtilization;
   };
-  if (limits("/metrics/hotspot/served/max")) return {};
+  if (limits(kMaxServedCpu)) return {};
   if (limits(kMaxLockUtilization)) return "a row lock";
   if (limits(kMaxCoreUtilization)) return "a single core";
   if (limits(kKeyRateUtilization)) return "a key's rate limit";

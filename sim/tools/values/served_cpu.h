@@ -9,9 +9,11 @@
 
 namespace shardsim {
 
-/// A sweep keeps only the demand of its runs, which then stands in.
+inline constexpr const char* kMaxServedCpu = "/metrics/hotspot/served/max";
+
+/// A sweep's summary lists only the demand of its runs, which then stands in.
 inline double max_served_cpu(const MetricValues& run) {
-  return run.value_or("/metrics/hotspot/served/max", std::min(run[kMaxCpu], 1.0));
+  return run.value_or(kMaxServedCpu, std::min(run[kMaxCpu], 1.0));
 }
 
 inline double mean_served_cpu(const MetricValues& run) {
