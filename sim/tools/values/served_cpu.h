@@ -11,7 +11,8 @@ namespace shardsim {
 
 inline constexpr const char* kMaxServedCpu = "/metrics/hotspot/served/max";
 
-/// A sweep's summary lists only the demand of its runs, which then stands in.
+/// Falls back on the CPU demand, capped at 1, for runs read from a sweep's summary.json, which
+/// does not list their utilization.
 inline double max_served_cpu(const MetricValues& run) {
   return run.value_or(kMaxServedCpu, std::min(run[kMaxCpu], 1.0));
 }
