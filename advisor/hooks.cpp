@@ -15,7 +15,7 @@
 #include "models/table/advisor_hooks.h"
 #include "sim/tools/config/advisor_hooks.h"
 #include "sim/tools/fit/advisor_hooks.h"
-#include "sim/tools/sweep/advisor_hooks.h"
+#include "sim/tools/output/advisor_hooks.h"
 
 namespace shardsim::advisor {
 

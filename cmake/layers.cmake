@@ -38,22 +38,13 @@ add_unit(placement OPTIONS ${hot} SOURCES models/placement/* models/lab/*)
 add_unit(systems OPTIONS ${hot} SOURCES models/*)
 
 add_layer(tools
-          FOLDERS sim/tools/values sim/tools/output sim/tools/settings sim/tools/stats
-                  sim/tools/scorecard/decision sim/tools/ranking sim/tools/scorecard/wording sim/tools/summary
-                  sim/tools/stored sim/tools/config sim/tools/assessment sim/tools/measurements sim/tools/help
-                  sim/tools/diagnosis sim/tools/runs sim/tools/search sim/tools/scorecard/runs sim/tools/capacity
-                  sim/tools/breakeven sim/tools/advise sim/tools/sweep sim/tools/why sim/tools/fit sim/tools/report
-                  sim/tools/compare sim/tools/cli
+          FOLDERS sim/tools/results sim/tools/config sim/tools/runs sim/tools/search sim/tools/output sim/tools/sweep
+                  sim/tools/fit sim/tools/cli
           USES base products core)
-add_unit(ranking OPTIONS ${tool}
-         SOURCES sim/tools/values/* sim/tools/output/* sim/tools/settings/* sim/tools/stats/* sim/tools/ranking/*
-                 sim/tools/scorecard/decision/* sim/tools/scorecard/wording/* sim/tools/summary/*
-                 sim/tools/config/* sim/tools/assessment/* sim/tools/measurements/*)
-add_unit(runs OPTIONS ${tool}
-         SOURCES sim/tools/runs/* sim/tools/scorecard/runs/* sim/tools/search/* sim/tools/capacity/*
-                 sim/tools/breakeven/* sim/tools/advise/* sim/tools/sweep/*)
-add_unit(cli OPTIONS ${cold} SOURCES sim/tools/cli/* sim/tools/help/*)
-add_unit(analysis OPTIONS ${cold} SOURCES sim/*)
+add_unit(results OPTIONS ${tool} SOURCES sim/tools/results/* sim/tools/config/*)
+add_unit(runs OPTIONS ${tool} SOURCES sim/tools/runs/* sim/tools/search/* sim/tools/sweep/*)
+add_unit(output OPTIONS ${cold} SOURCES sim/tools/output/*)
+add_unit(cli OPTIONS ${cold} SOURCES sim/*)
 
 add_layer(advisor
           FOLDERS advisor/plan advisor/guarantees advisor/plan_search advisor/comparison advisor/export

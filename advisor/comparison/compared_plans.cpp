@@ -11,7 +11,7 @@
 #include "advisor/comparison/plan_changes.h"
 #include "advisor/comparison/plan_choices.h"
 #include "advisor/plan/plan_json.h"
-#include "sim/tools/sweep/sweep_document.h"
+#include "sim/tools/output/sweep_document.h"
 
 namespace shardsim {
 

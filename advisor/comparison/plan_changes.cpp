@@ -16,11 +16,11 @@
 #include "advisor/plan/plan_json.h"
 #include "advisor/plan/plan_tables.h"
 #include "sim/engine/error.h"
+#include "sim/tools/output/sweep_document.h"
+#include "sim/tools/results/measured_throughput.h"
+#include "sim/tools/results/metric_values.h"
+#include "sim/tools/results/top_settings.h"
 #include "sim/tools/search/searched_design.h"
-#include "sim/tools/settings/top_settings.h"
-#include "sim/tools/sweep/sweep_document.h"
-#include "sim/tools/values/measured_throughput.h"
-#include "sim/tools/values/metric_values.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "models/table/schema_model.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/top_settings.h"
 
 namespace shardsim {
 

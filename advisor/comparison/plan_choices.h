@@ -6,7 +6,7 @@
 
 #include "sim/tools/config/advisor_hooks.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/results/schema_settings.h"
 
 namespace shardsim {
 

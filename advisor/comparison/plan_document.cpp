@@ -10,8 +10,8 @@
 
 #include "advisor/plan/plan_json.h"
 #include "advisor/plan/plan_tables.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

@@ -8,9 +8,9 @@
 #include <sstream>
 #include <vector>
 
-#include "sim/tools/assessment/comparison_tables.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/sweep/sweep_document.h"
+#include "sim/tools/output/comparison_tables.h"
+#include "sim/tools/output/sweep_document.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@
 #include "advisor/export/vitess_vschema.h"
 #include "sim/config/text.h"
 #include "sim/products/products.h"
-#include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/results/schema_settings.h"
 
 namespace shardsim {
 

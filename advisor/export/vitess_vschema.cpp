@@ -9,7 +9,7 @@
 #include <set>
 
 #include "sim/config/text.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/selection.h"
 
 // The format is that of Vitess's proto/vschema.proto, as go/vt/vtgate/vindexes/vschema.go reads it.
 

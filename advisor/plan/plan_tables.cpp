@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

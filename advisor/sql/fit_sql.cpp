@@ -14,7 +14,8 @@
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/shell_quoting.h"
 #include "sim/tools/runs/own_files.h"
 
 namespace shardsim::sql {

@@ -11,7 +11,7 @@
 #include "advisor/sql/privacy.h"
 #include "advisor/sql/script_splitter.h"
 #include "sim/records/text_reader.h"
-#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/fit/measurements.h"
 
 namespace shardsim::sql {
 

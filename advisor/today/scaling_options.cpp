@@ -15,11 +15,11 @@
 #include "sim/config/quantities.h"
 #include "sim/products/products.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/sweep_document.h"
+#include "sim/tools/results/metric_text.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/search/find_limit.h"
 #include "sim/tools/search/max_rate.h"
-#include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {
 

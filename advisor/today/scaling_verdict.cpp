@@ -9,7 +9,7 @@
 #include "advisor/plan/plan_tables.h"
 #include "advisor/today/scaling_options.h"
 #include "sim/config/readable.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

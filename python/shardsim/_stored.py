@@ -10,7 +10,7 @@ from typing import Any
 from ._binary import call_binary
 from ._errors import ConfigError
 
-FORMAT = 6  # kStoredFormat in sim/tools/stored/migrate.h
+FORMAT = 6  # kStoredFormat in sim/tools/results/migrate.h
 
 _FILES_PER_CALL = 100
 

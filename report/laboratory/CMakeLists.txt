@@ -73,9 +73,10 @@ add_unit(store -O2 models/store/* models/mitigations/* models/rebalancing/*)
 add_unit(placement -O2 models/placement/* models/lab/key_* models/lab/lab_keys models/lab/placements*)
 add_unit(systems -O2 models/kv_store/* models/time_series/* models/feed/* models/video/* models/analytics/*
          models/orders/*)
-add_unit(tools -Oz sim/tools/config/* sim/tools/settings/*)
-add_unit(verdict -Oz sim/tools/values/* sim/tools/output/demand_text sim/tools/output/metric_* sim/tools/output/shell_quoting
-         sim/tools/stats/answer_template sim/tools/stats/point_runs sim/tools/stats/slo sim/tools/stats/verdicts
-         sim/tools/scorecard/decision/* sim/tools/ranking/design_names sim/tools/scorecard/wording/scorecard_text
-         sim/tools/assessment/refuted_warnings)
+set(results answer_template challenge_strength declared_traits demand_text design_names expectations failure_cause
+            measured_throughput metric_* point_runs result_members result_summary schema_settings scorecard selection
+            shell_quoting shown_metric slo sweep_points top_settings verdicts)
+list(TRANSFORM results PREPEND sim/tools/results/)
+add_unit(tools -Oz sim/tools/config/* ${results})
+add_unit(verdict -Oz sim/tools/output/scorecard_text sim/tools/runs/refuted_warnings)
 add_unit(module -Oz report/laboratory/*)

@@ -14,11 +14,11 @@
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/assessment/refuted_warnings.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/point_selection.h"
-#include "sim/tools/scorecard/wording/scorecard_text.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/output/scorecard_text.h"
+#include "sim/tools/results/top_settings.h"
+#include "sim/tools/runs/refuted_warnings.h"
 #include "workloads/factory.h"
 
 namespace shardsim {

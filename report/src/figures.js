@@ -3,7 +3,7 @@
 // `reading` explains how to read it, and may be the same for several figures. `spoken` is for readers who
 // can't see the figure, if that needs more than both.
 // spec({ width, theme }) returns the figure in Vega-Lite, or draw({ width, theme }) returns it as a tree
-// of marks (svg.js). sim/tools/report/report_data.cpp writes the data.
+// of marks (svg.js). sim/tools/output/report_data.cpp writes the data.
 import { comparisons } from './comparison.js';
 import { curves } from './curves.js';
 import { arranged, closely, distinct, listed } from './designs.js';

@@ -1,7 +1,7 @@
 // @ts-check
 // The decision record that a section opens with, as data: section.js shows it on the page, and
 // markdown.js writes it. Its words and tables are the terminal's (`decision`, from
-// sim/tools/assessment/decision.h). Without a `decision`, as for lab studies and searches, the
+// sim/tools/output/decision.h). Without a `decision`, as for lab studies and searches, the
 // record is made of the ranking's summary and the points.
 /** @import { Decision, Fact, Figure, Metric, Section, Table, TerminalTable } from './types.js' */
 import { scorecardStatements } from './scorecard.js';

@@ -1,5 +1,5 @@
 // @ts-check
-// The words, tables and figures of a section's scorecards. They repeat what sim/tools/scorecard/decision/scorecard.h
+// The words, tables and figures of a section's scorecards. They repeat what sim/tools/results/scorecard.h
 // has decided; nothing here compares a value with a limit.
 /** @import { Figure, Point, Scorecard, ScorecardCell, ScoredDesign, Section, Table } from './types.js' */
 import { drawScorecard } from './scorecard_chart.js';
@@ -28,7 +28,7 @@ export function legendOf({ legend, designs }) {
   const meanings = {
     holds: 'a check mark means that the design holds',
     fails: 'a cross means that it fails',
-    undecided: 'a question mark means that a short run could not decide',
+    undecided: 'a question mark means that an estimate could not decide',
     skipped: 'a dash means that it was not run',
   };
   const used = Object.entries(meanings).filter(([state]) => designs.some(({ cells }) => cells.some((cell) => cell.state === state)));

@@ -85,7 +85,7 @@ export function sizingFigures(section) {
       id: 'machines',
       title: 'Machines needed with headroom',
       note: designs[0].estimate
-        ? 'The sizes are estimates from short runs.'
+        ? 'The sizes are estimates.'
         : 'The line across a bar is the minimum: the fewest nodes that hold, without headroom or even zones.',
       isOverview: true,
       rows: designs,

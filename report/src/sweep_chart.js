@@ -1,5 +1,5 @@
 // @ts-check
-// Draws a sweep as the user laid it out (sim/tools/report/chart_choice.h): lines over a number, or
+// Draws a sweep as the user laid it out (sim/tools/output/chart_choice.h): lines over a number, or
 // bars over names, in panels that share their axes. Series differ without color too.
 /** @import { Axis, ChartMark, Figure, Mark, Scale, SweepChart, Theme } from './types.js' */
 import { shapes } from './designs.js';

@@ -1,5 +1,5 @@
 // @ts-check
-// The types of a report's data, which sim/tools/report/ writes, and of what is made of it.
+// The types of a report's data, which sim/tools/output/report_data.cpp writes, and of what is made of it.
 
 /**
  * @typedef {{ value: number | string | null, within?: number | null, letters?: string, text?: string,
@@ -25,13 +25,13 @@
  */
 
 /**
- * See sim/tools/capacity/sizing_output.h. The numbers are null if no size has headroom.
+ * See sim/tools/output/sizing_output.h. The numbers are null if no size has headroom.
  * @typedef {Record<'nodes' | 'caches' | 'routers' | 'cores' | 'price' | 'normal_nodes', number | null> &
  *   { limit: string, challenge: string, strength: string, recommended: boolean, estimate?: boolean }} SizedCluster
  */
 
 /**
- * See sim/tools/scorecard/wording/scorecard_text.h. Only a cell with a result has the optional members.
+ * See sim/tools/output/scorecard_text.h. Only a cell with a result has the optional members.
  * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'undecided' | 'skipped' | 'no_result', text: string, reason: string,
  *   applicable?: boolean,
  *   point?: number, file?: string, seed?: number, seeds?: number, failed_seeds?: number, utilization?: number | null,
@@ -47,7 +47,7 @@
  */
 
 /**
- * See sim/tools/assessment/decision.h.
+ * See sim/tools/output/decision.h.
  * @typedef {object} Decision
  * @property {TerminalTable | null} designs
  * @property {TerminalTable | null} queries
@@ -78,7 +78,7 @@
  */
 
 /**
- * See sim/tools/report/chart_choice.h. A mark has indices into `x.ticks`, `series` and `panels`.
+ * See sim/tools/output/chart_choice.h. A mark has indices into `x.ticks`, `series` and `panels`.
  * Ticks have positions if the setting is a number. Only scorecard_sweep.js sets a `scale`, a `threshold`, `fails`, and
  * `maxSeries` for print.
  * @typedef {{ low: number, high: number, log: boolean, ticks: { at: number, text: string }[] }} Scale

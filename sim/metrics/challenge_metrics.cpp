@@ -123,11 +123,11 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
             "The operation of a rare, expensive request that was placed at the window's start.");
   sink.number("fullest_node_bytes", run.fullest_node_bytes,
               "The most data on any node, now or after a running migration.");
-  sink.called("the data on the fullest node", "fullest node");
+  sink.called("the most data on any node", "max data");
   sink.number("space_utilization", fullest_space_of(run).utilization,
               "The highest share of a node's disk, or of an in-memory database's memory, that its "
               "data takes; null if the space is unlimited.");
-  sink.called("the share of the fullest node's space in use", "space used");
+  sink.called("the highest share of a node's space in use", "space used");
   sink.in_percent();
   sink.text("space", fullest_space_of(run).name, "That space: disk or memory.");
   sink.number("scatter_utilization", run.scatter_utilization,

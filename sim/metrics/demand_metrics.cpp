@@ -33,7 +33,7 @@ void describe_peak_demand(const Demand& demand, MetricSink& sink) {
               "The error rate that remains with ample capacity, as when the only replica is down; "
               "null unless it was measured.",
               kFraction);
-  sink.called("the error rate with ample capacity", "errors on any hardware");
+  sink.called("the error rate with unlimited capacity", "errors on any hardware");
 }
 
 void describe_demand_by_resource(const Demand& demand, MetricSink& sink) {

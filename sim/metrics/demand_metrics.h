@@ -68,7 +68,7 @@ struct Demand {
   std::array<double, kServiceCostNames.size()> cost_shares{};  ///< of the nodes' CPU time
   double added_bytes_per_day{kUnknown};
   double history_days{kUnknown};
-  double remaining_errors{kUnknown};     ///< the error rate with ample capacity
+  double remaining_errors{kUnknown};     ///< the error rate with unlimited capacity
   double written_bytes_per_s{kUnknown};  ///< of the node that writes the most
   double resident_bytes{kUnknown};       ///< the most ResidentMemory on any node
   double disk_reserve{};                 ///< see ResourceNeeds

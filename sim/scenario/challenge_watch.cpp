@@ -22,10 +22,10 @@
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/followed_requests.h"
 #include "sim/scenario/rare_requests.h"
+#include "sim/scenario/run_demand.h"
 #include "sim/scenario/stored_space.h"
 #include "sim/scenario/time_scales.h"
 #include "sim/scenario/window_coverage.h"
-#include "sim/scenario/window_watch.h"
 
 namespace shardsim {
 
@@ -44,14 +44,13 @@ Duration max_wait_for_batches(const Scenario& scenario) {
 }  // namespace
 
 ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log, const RareRequests* rare)
-    : scenario_(scenario),
+    : WindowWatch(scenario, growth_rules_of_challenge(scenario)),
       window_(scenario.duration - scenario.warmup),
       end_of_growth_watch_(scenario.warmup + max_growth_watch_time(scenario)),
       end_of_load_(
           std::max(end_of_growth_watch_, scenario.duration + max_wait_for_batches(scenario))),
       requests_(log, scenario.operations(), kStart + scenario.challenge.at,
                 kStart + scenario.warmup, kStart + scenario.duration),
-      growth_(scenario, growth_rules_of_challenge(scenario)),
       run_{.name = scenario.challenge.name,
            .start = scenario.challenge.at,
            .window_start = scenario.warmup} {
@@ -71,8 +70,14 @@ ChallengeWatch::ChallengeWatch(const Scenario& scenario, RequestLog& log, const 
       has_own_bounds ? 1 : std::max(run_.goal.allowed_error_rate(), kUsualFailures);
 }
 
-bool ChallengeWatch::has_bound_on(bool (*is_metric)(std::string_view)) const {
-  return std::ranges::any_of(run_.goal.slo, is_metric, &MeasuredBound::metric);
+WindowTraits ChallengeWatch::traits() const {
+  const auto has_bound_on = [this](bool (*is_metric)(std::string_view)) {
+    return std::ranges::any_of(run_.goal.slo, is_metric, &MeasuredBound::metric);
+  };
+  return {.needs_storage = has_bound_on(&is_storage_imbalance_metric),
+          .needs_planned_storage = true,
+          .needs_random_baselines = has_bound_on(&is_random_baseline_metric),
+          .has_phases = true};
 }
 
 void ChallengeWatch::open_window(const System& system) {
@@ -89,14 +94,14 @@ void ChallengeWatch::count_losses(const System& system, const SystemReport& repo
     losses_["writes dropped in a failover"] += static_cast<double>(report.leaders->dropped_writes);
 }
 
-Duration ChallengeWatch::time_to_next_look(Duration now) const {
+Duration ChallengeWatch::time_to_next_look() const {
   constexpr std::int64_t kLooksPerWindow = 64;
   const Duration step = window_ / kLooksPerWindow;
   // The window's first look follows the reset of the counters.
-  if (now <= scenario_.warmup)
-    return std::min(std::max(step, now / kLooksPerWindow), scenario_.warmup + Duration{1} - now);
+  if (now_ <= scenario_.warmup)
+    return std::min(std::max(step, now_ / kLooksPerWindow), scenario_.warmup + Duration{1} - now_);
   if (short_run_ && !is_growth_decided_) return short_run_->time_to_next_look();
-  return is_growth_decided_ ? step : std::min(step, next_growth_test_ - now);
+  return is_growth_decided_ ? step : std::min(step, next_growth_test_ - now_);
 }
 
 void ChallengeWatch::observe(RunProgress progress) {
@@ -121,7 +126,7 @@ void ChallengeWatch::watch_for_certain_overload(const Cluster& cluster) {
 }
 
 void ChallengeWatch::close_window(const System& system, const SystemReport& report,
-                                  std::string_view metrics) {
+                                  const JsonSink& metrics) {
   run_.window_end = now_;
   run_.fullest_node_bytes = fullest_node_bytes(report);
   const double cores =
@@ -130,7 +135,7 @@ void ChallengeWatch::close_window(const System& system, const SystemReport& repo
       ratio(seconds(report.scatter_seeks), cores * seconds(now_ - scenario_.warmup));
   std::vector<std::string> bounded;
   for (const MeasuredBound& bound : run_.goal.slo) bounded.push_back(bound.metric);
-  numbers_ = parse_numeric_metrics(metrics, bounded);
+  numbers_ = parse_numeric_metrics(JsonSink{metrics}.take(), bounded);
   add_implied_headline_metrics(numbers_);
   count_losses(system, report);
   losses_["acknowledged writes"] = static_cast<double>(report.acknowledged_writes_lost);
@@ -272,6 +277,29 @@ Numbers ChallengeWatch::corrected_metrics() const {
   count_errors(run);
   return corrections_from_followed_requests(numbers_, requests_, run.seen,
                                             !is_hopeless() && requests_.in_window().open == 0);
+}
+
+void ChallengeWatch::report(JsonSink& metrics, ServedDemand& served) const {
+  for (const auto& [pointer, value] : corrected_metrics()) metrics.replace_number(pointer, value);
+  const ChallengeMetrics run = measured();
+  describe_challenge(run, metrics);
+  for (const ResourceDescription& r : kResourceKinds) {
+    DemandOnResource& own = served.demand.resources[r.kind];
+    const double later = later_peaks_[r.kind];
+    if (later == 0 || later <= own.max) continue;
+    own.without_streaming = later - std::fmax(own.max - own.without_streaming, 0);
+    own.max = later;
+  }
+  if (const std::optional<DemandEstimate> estimate =
+          short_run_ ? short_run_->estimate() : std::nullopt) {
+    estimate->apply_to(served.demand);
+    served.is_overloaded = estimate->busiest().peak > kNearlySaturated;
+  }
+  cap_at_capacity(served.demand);
+  const std::optional<Saturation> overload = run.seen.overload;
+  served.is_overloaded =
+      !holds() && (served.is_overloaded ||
+                   (overload && is_capped_by_capacity(description_of(overload->resource))));
 }
 
 bool ChallengeWatch::holds() const {

@@ -4,67 +4,59 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/challenge_requests.h"
-#include "sim/scenario/growth_watch.h"
 #include "sim/scenario/short_run_watch.h"
+#include "sim/scenario/window_watch.h"
 
 namespace shardsim {
 
 struct RareRequests;
-struct SystemReport;
 
-/// Measures what judge() needs of a run, and decides how long the run goes on.
+/// The watch of a challenge, which goes on until its verdict is known.
 ///
 /// Nearly everything is measured when the window closes. The run then continues under the same load
 /// until the window's requests have ended, batch work only if the design still holds, and by whole
 /// windows while growth is undecided, up to max_growth_watch_time(). Batch requests that outlast
 /// half a window reach their full load only later, so the peak utilization covers the further
 /// windows until they have ended.
-class ChallengeWatch {
+class ChallengeWatch final : public WindowWatch {
  public:
   /// `log` gets the requests that start before the window's end. `rare` has the rare requests that
   /// the window must test, which a short run omits; may be null.
   ChallengeWatch(const Scenario& scenario, RequestLog& log, const RareRequests* rare);
 
-  RequestLog& request_log() { return requests_; }
-  /// When clients stop sending, unless the run has ended before.
-  Time end_of_load() const { return kStart + end_of_load_; }
-  bool has_bound_on(bool (*is_metric)(std::string_view)) const;
+  WindowTraits traits() const override;
+  RequestLog& request_log() override { return requests_; }
+  Time end_of_load() const override { return kStart + end_of_load_; }
+  void open_window(const System& system) override;
+  Duration next_look() const override { return now_ + time_to_next_look(); }
+  void observe(RunProgress progress) override;
+  bool stops_load() const override {
+    return is_overload_certain() || (short_run_ && short_run_->is_over());
+  }
+  bool ends_window() const override {
+    return is_hopeless() || (short_run_ && short_run_->is_over());
+  }
+  void close_window(const System& system, const SystemReport& report,
+                    const JsonSink& metrics) override;
+  bool needs_extra_time() const override;
+  void report(JsonSink& metrics, ServedDemand& served) const override;
 
-  /// Call it before the system resets its counters.
-  void open_window(const System& system);
-  Duration time_to_next_look(Duration now) const;
-  void observe(RunProgress progress);
-  /// Whether errors or overload have decided the run, so that the rest of the window can be
-  /// skipped.
+ private:
+  Duration time_to_next_look() const;
+  /// Whether errors or overload have decided the run.
   bool is_hopeless() const {
     return is_overload_certain() ? now_ > scenario_.warmup + Duration{1}
                                  : requests_.is_hopeless(kStart + now_, hopeless_error_rate_);
   }
   bool is_overload_certain() const { return certain_overload_.has_value(); }
-  /// Whether clients must stop sending, perhaps even before the window.
-  bool stops_load() const { return is_overload_certain() || (short_run_ && short_run_->is_over()); }
-  bool ends_window() const { return is_hopeless() || (short_run_ && short_run_->is_over()); }
-  /// `metrics` is the JSON text of the run's other metrics.
-  void close_window(const System& system, const SystemReport& report, std::string_view metrics);
-  bool needs_extra_time() const;
   ChallengeMetrics measured() const;
   bool holds() const;
   /// See corrections_from_followed_requests().
   Numbers corrected_metrics() const;
-  /// The utilizations that begin after the window's start: those of long batch requests, and of
-  /// consumers that repartitioning has replaced.
-  const PerResource<double>& later_peaks() const { return later_peaks_; }
-  /// Set in a short run that has lasted long enough.
-  std::optional<DemandEstimate> demand_estimate() const {
-    return short_run_ ? short_run_->estimate() : std::nullopt;
-  }
-
- private:
   void count_losses(const System& system, const SystemReport& report);
   void raise_peak_utilization(const PerResource<double>& utilizations);
   /// Unknown if the cluster has no such quota.
@@ -79,12 +71,10 @@ class ChallengeWatch {
   void decide_growth();
   bool awaits_requests() const;
 
-  const Scenario& scenario_;
   Duration window_;
   Duration end_of_growth_watch_;
   Duration end_of_load_;
   ChallengeRequests requests_;
-  GrowthWatch growth_;
   std::optional<ShortRunWatch> short_run_;
   ChallengeMetrics run_;  ///< without the requests and the values of the bounds
   Numbers numbers_;
@@ -96,7 +86,8 @@ class ChallengeWatch {
   Duration next_batch_test_{Duration::max()};
   std::uint64_t open_batches_{};  ///< at the last test
   double hopeless_error_rate_{};
-  std::optional<Saturation> certain_overload_;
+  /// The utilizations that begin after the window's start: those of long batch requests, and of
+  /// consumers that repartitioning has replaced.
   PerResource<double> later_peaks_;
 };
 

@@ -28,8 +28,6 @@
 #include "sim/metrics/peak_utilization.h"
 #include "sim/metrics/recorder.h"
 #include "sim/metrics/run_metrics.h"
-#include "sim/metrics/window_metrics.h"
-#include "sim/scenario/challenge_watch.h"
 #include "sim/scenario/demand_meter.h"
 #include "sim/scenario/excess_demand.h"
 #include "sim/scenario/plausibility.h"
@@ -86,9 +84,7 @@ class ScenarioRun {
              scenario.has_static_cluster() && options.observer == nullptr,
              [&scenario] { return build_scenario_workload(scenario); }})),
         tee_(recorder_, options.observer),
-        challenge_(scenario.challenge.on ? std::make_unique<ChallengeWatch>(
-                                               scenario, measured_log(), options.rare_requests)
-                                         : nullptr),
+        watch_(watch_window(scenario, measured_log(), options)),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,
                     .faults = scenario.faults,
@@ -103,7 +99,7 @@ class ScenarioRun {
                     .nodes_per_shard = scenario.system_properties().nodes_per_shard}),
         autoscaler_(cluster_, incidents_),
         clients_(simulation_, *system_, *requests_, scenario.clients, scenario.seed,
-                 challenge_ ? challenge_->request_log() : measured_log(),
+                 watch_->request_log(),
                  uses_tied_requests(scenario.clients.hedge)
                      ? &cluster_.enable_tied_requests(scenario.seed)
                      : nullptr,
@@ -132,7 +128,7 @@ class ScenarioRun {
     if (sampler_) {
       sampler_->start();
     } else {
-      clients_.start(challenge_ ? challenge_->end_of_load() : end_);
+      clients_.start(watch_->end_of_load());
     }
     tick_recorder_periodically();
     demand_.begin();
@@ -172,45 +168,24 @@ class ScenarioRun {
     return options_.observer != nullptr ? static_cast<RequestLog&>(tee_) : recorder_;
   }
 
-  /// Simulates in slices. Between them the run reports its progress and can be interrupted.
   void simulate_until_end() {
-    if (challenge_) return simulate_challenge_until_end_of_window();
-    const Duration slice = std::max(scenario_.duration / options_.progress_calls, Duration{1});
-    for (Time now = kStart; now < end_;) {
-      const Time next_look = sampler_ ? kNever : std::min(end_, kStart + window_.next_look());
-      now = std::min({end_, next_look, now + slice});
-      simulation_.run_until(now);
-      if (options_.progress) options_.progress(progress());
-      if (now == next_look) window_.observe(progress());
-      if (window_.has_failed_early()) end_ = now;
-    }
-    simulation_.run_until(end_);
-  }
-
-  void simulate_challenge_until_end_of_window() {
     while (simulation_.now() < end_) {
-      simulate_until_next_look(end_);
-      if (challenge_->ends_window()) end_ = simulation_.now();
+      simulate_next_slice(end_);
+      if (watch_->ends_window()) end_ = simulation_.now();
     }
   }
 
-  void simulate_until_next_look(Time latest) {
-    const Time now = simulation_.now();
-    simulation_.run_until(std::min(latest, now + challenge_->time_to_next_look(now - kStart)));
+  /// Between slices the run reports its progress and can be interrupted.
+  void simulate_next_slice(Time latest) {
+    const Duration slice = std::max(scenario_.duration / options_.progress_calls, Duration{1});
+    // The queues of a sampled run are empty between its samples.
+    const Time look = sampler_ ? kNever : std::min(latest, kStart + watch_->next_look());
+    simulation_.run_until(std::min({latest, look, simulation_.now() + slice}));
     RunProgress state = progress();
-    challenge_->observe(state);
-    if (challenge_->stops_load()) clients_.stop_open_loop();
+    if (simulation_.now() == look) watch_->observe(state);
+    if (watch_->stops_load()) clients_.stop_open_loop();
     state.duration = std::max(state.duration, state.simulated);
     if (options_.progress) options_.progress(state);
-  }
-
-  /// Simulates any extra time, and adds `challenge` to the finished metrics of the window.
-  void finish_challenge(const SystemReport& report, JsonSink& metrics) {
-    challenge_->close_window(*system_, report, JsonSink{metrics}.take());
-    while (challenge_->needs_extra_time()) simulate_until_next_look(kNever);
-    for (const auto& [pointer, value] : challenge_->corrected_metrics())
-      metrics.replace_number(pointer, value);
-    describe_challenge(challenge_->measured(), metrics);
   }
 
   RunProgress progress() const {
@@ -307,7 +282,7 @@ class ScenarioRun {
 
   Process end_warmup() {
     co_await simulation_.until(kStart + scenario_.warmup);
-    if (challenge_) challenge_->open_window(*system_);
+    watch_->open_window(*system_);
     system_->begin_measurement();
     if (sampler_) sampler_->save_warmup_counters();
     cluster_.counters().end_warmup();
@@ -317,6 +292,7 @@ class ScenarioRun {
   }
 
   void write_metrics_to(RunResult& result) {
+    const WindowTraits window = watch_->traits();
     MetricsInput input;
     input.recorder = &recorder_;
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
@@ -331,14 +307,15 @@ class ScenarioRun {
     input.network = cluster_.network().counters();
     input.bandwidth = scenario_.cluster.network.bandwidth;
     // Jobs that wait in a pause count as utilization, which is then no measure of the work.
-    input.steady = scenario_.has_steady_state() && !challenge_ && !scenario_.cluster.node.pauses.on;
+    input.steady =
+        scenario_.has_steady_state() && !window.has_phases && !scenario_.cluster.node.pauses.on;
     input.has_rate = workload_->closed_loop_clients() == 0;
     input.clients = clients_.counters().since(clients_before_);
-    input.system.wants_storage =
-        options_.stored || has_limited_space(scenario_.cluster) ||
-        scenario_.cluster.node.storage.memory.count > 0 ||
-        (challenge_ && challenge_->has_bound_on(&is_storage_imbalance_metric));
-    input.system.wants_planned_storage = challenge_ || has_limited_space(scenario_.cluster);
+    input.system.wants_storage = options_.stored || has_limited_space(scenario_.cluster) ||
+                                 scenario_.cluster.node.storage.memory.count > 0 ||
+                                 window.needs_storage;
+    input.system.wants_planned_storage =
+        window.needs_planned_storage || has_limited_space(scenario_.cluster);
     system_->report(input.system);
     // A multi-key request contacts each node once, however many of its keys the node owns, so key
     // popularity does not predict node load.
@@ -351,7 +328,7 @@ class ScenarioRun {
     input.bytes_read = static_cast<double>(input.system.bytes_read.count);
     input.bytes_fetched = static_cast<double>(input.system.bytes_fetched.count);
     // The expected popularity lacks the hot keys of extra requests.
-    if (!challenge_ || workload_->needs_every_request().empty())
+    if (!window.has_phases || workload_->needs_every_request().empty())
       input.popularity = &workload_->popularity();
     input.key_count = workload_->key_count();
     input.bad_rows = workload_->bad_rows();
@@ -370,8 +347,7 @@ class ScenarioRun {
     std::ranges::copy(space_usage(scenario_.cluster, input.system),
                       std::back_inserter(input.limits));
     input.seed = scenario_.seed;
-    input.chance =
-        options_.chance || (challenge_ && challenge_->has_bound_on(&is_random_baseline_metric));
+    input.chance = options_.chance || window.needs_random_baselines;
     if (scenario_.system().describe_metrics != nullptr) {
       input.system_name = scenario_.system().name;
       input.describe_own = [this](MetricSink& sink) { system_->describe_metrics(sink); };
@@ -381,14 +357,9 @@ class ScenarioRun {
     JsonSink metrics;
     describe_metrics(input, metrics);
     if (options_.tables) result.tables = metric_tables(input);
-    if (challenge_) {
-      finish_challenge(input.system, metrics);
-      add_challenge_to_demand(*challenge_, served_);
-    } else {
-      Measurement seen = window_.measured(input.system);
-      add_window_to_demand(window_.can_judge_growth(), seen, served_);
-      describe_window(seen, metrics);
-    }
+    watch_->close_window(*system_, input.system, metrics);
+    while (watch_->needs_extra_time()) simulate_next_slice(kNever);
+    watch_->report(metrics, served_);
     result.metrics = metrics.take();
     if (simulation_.now() > end_) add_followed_requests_to_timeline(result);
   }
@@ -466,8 +437,7 @@ class ScenarioRun {
   PeakUtilization peak_{recorder_};
   std::unique_ptr<System> system_;
   TeeRequestLog tee_;
-  std::unique_ptr<ChallengeWatch> challenge_;              ///< null without a challenge
-  WindowWatch window_{scenario_, options_.early_failure};  ///< of any other run
+  std::unique_ptr<WindowWatch> watch_;
   Incidents incidents_;
   Autoscaler autoscaler_;
   Clients clients_;

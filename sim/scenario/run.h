@@ -66,7 +66,7 @@ struct RunOptions {
   /// end of a long one.
   bool aged_workload{false};
   const RareRequests* rare_requests{};  ///< internal, for the trials of searches; may be null
-  /// How often a run of a stated length calls `progress`, at least.
+  /// How often a run calls `progress`, at least.
   std::int64_t progress_calls{200};
   /// Whether a run that is overloaded, or whose rate varies, is repeated with ample capacity at its
   /// peak. If not, its demand and its imbalance are lower bounds.

@@ -13,7 +13,6 @@
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/utilization_levels.h"
-#include "sim/scenario/challenge_watch.h"
 #include "sim/scenario/demand_meter.h"
 #include "sim/scenario/excess_demand.h"
 #include "sim/scenario/run.h"
@@ -24,24 +23,6 @@
 namespace shardsim {
 
 namespace {
-
-/// Whether a run shows no more than 100% of a resource. Consumers and quotas count what they are
-/// offered.
-bool is_capped_by_capacity(const ResourceDescription& r) {
-  return !r.is_quota() && !r.is_space() && r.kind != ResourceKind::consumer;
-}
-
-/// Some work counts when it is queued, and so can exceed the capacity.
-void cap_at_capacity(Demand& demand) {
-  for (const ResourceDescription& r : kResourceKinds) {
-    DemandOnResource& own = demand.resources[r.kind];
-    if (!is_capped_by_capacity(r)) continue;
-    for (double* share : {&own.max, &own.mean, &own.without_streaming}) {
-      if (*share > 1) *share = 1;
-    }
-  }
-  if (demand.serving_cpu_mean > 1) demand.serving_cpu_mean = 1;
-}
 
 /// Whether requests alone saturate a machine, or fail while one is saturated. Streaming may
 /// saturate it without harm.
@@ -87,6 +68,21 @@ void complete_from_served(Demand& ample, const ServedDemand& run) {
 
 }  // namespace
 
+bool is_capped_by_capacity(const ResourceDescription& r) {
+  return !r.is_quota() && !r.is_space() && r.kind != ResourceKind::consumer;
+}
+
+void cap_at_capacity(Demand& demand) {
+  for (const ResourceDescription& r : kResourceKinds) {
+    DemandOnResource& own = demand.resources[r.kind];
+    if (!is_capped_by_capacity(r)) continue;
+    for (double* share : {&own.max, &own.mean, &own.without_streaming}) {
+      if (*share > 1) *share = 1;
+    }
+  }
+  if (demand.serving_cpu_mean > 1) demand.serving_cpu_mean = 1;
+}
+
 ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
                            const DemandMeter& meter) {
   const Recorder& recorder = *input.recorder;
@@ -127,37 +123,6 @@ ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
   served.coalesces = std::ranges::any_of(
       input.system.mitigations, [](const MitigationCounters& m) { return m.coalesced > 0; });
   return served;
-}
-
-void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& served) {
-  for (const ResourceDescription& r : kResourceKinds) {
-    DemandOnResource& own = served.demand.resources[r.kind];
-    const double later = challenge.later_peaks()[r.kind];
-    if (later == 0 || later <= own.max) continue;
-    own.without_streaming = later - std::fmax(own.max - own.without_streaming, 0);
-    own.max = later;
-  }
-  if (const std::optional<DemandEstimate> estimate = challenge.demand_estimate()) {
-    estimate->apply_to(served.demand);
-    served.is_overloaded = estimate->busiest().peak > kNearlySaturated;
-  }
-  cap_at_capacity(served.demand);
-  const std::optional<Saturation> overload = challenge.measured().seen.overload;
-  served.is_overloaded = !challenge.holds() &&
-                         (served.is_overloaded ||
-                          (overload && is_capped_by_capacity(description_of(overload->resource))));
-}
-
-void add_window_to_demand(bool can_judge_growth, Measurement& seen, ServedDemand& served) {
-  if (!served.is_open_loop) seen.overload.reset();  // closed-loop clients saturate any design
-  for (const ResourceDescription& r : kResourceKinds) {
-    if (!can_judge_growth && served.is_open_loop && !seen.overload && is_capped_by_capacity(r) &&
-        served.demand.resources[r.kind].without_streaming > kSaturated)
-      seen.overload = Saturation{.resource = r.kind};
-  }
-  served.is_overloaded =
-      (served.is_overloaded && (served.leaves_work_undone || !can_judge_growth)) ||
-      (seen.overload && is_capped_by_capacity(description_of(seen.overload->resource)));
 }
 
 namespace {

@@ -7,13 +7,18 @@
 
 namespace shardsim {
 
-class ChallengeWatch;
 class DemandMeter;
 class Scenario;
-struct Measurement;
 struct MetricsInput;
 struct FinishedRun;
 struct RunResult;
+
+/// Whether a run shows no more than 100% of a resource. Consumers and quotas count what they are
+/// offered.
+bool is_capped_by_capacity(const ResourceDescription& r);
+
+/// Some work counts when it is queued, and so can exceed the capacity.
+void cap_at_capacity(Demand& demand);
 
 /// The demand that a run has served.
 struct ServedDemand {
@@ -30,13 +35,6 @@ struct ServedDemand {
 
 ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,
                            const DemandMeter& meter);
-
-/// Adds what a challenge has seen after its window. Its verdict decides on overload.
-void add_challenge_to_demand(const ChallengeWatch& challenge, ServedDemand& served);
-
-/// A node that is never idle may keep up, so a run of a stated length is overloaded only if it has
-/// errors or growth too. If it `can_judge_growth` not, its utilization decides what it has `seen`.
-void add_window_to_demand(bool can_judge_growth, Measurement& seen, ServedDemand& served);
 
 /// Sets `result.demand`, and puts the nodes' mean demand into `hotspot` of its metrics. Without
 /// `run`, an overloaded run gives a lower bound.

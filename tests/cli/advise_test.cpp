@@ -1,7 +1,7 @@
 // Goal: `advise` finds the changes that help most, and reports their effect and cost truthfully.
 // Method: the config that it writes is run on its own, and its choice is compared with the best of
 // an exhaustive search over all combinations of changes.
-#include "sim/tools/advise/advise.h"
+#include "sim/tools/search/advise.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,8 +18,8 @@
 
 #include "sim/engine/threads.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/advise/candidate_changes.h"
-#include "sim/tools/stats/slo.h"
+#include "sim/tools/results/slo.h"
+#include "sim/tools/search/candidate_changes.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 

@@ -14,8 +14,8 @@
 
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/ranking.h"
+#include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/ranking.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

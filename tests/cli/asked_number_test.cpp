@@ -19,7 +19,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/output/few_samples.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/results/metric_values.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

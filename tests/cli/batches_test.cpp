@@ -10,8 +10,8 @@
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/stats/statistics.h"
-#include "sim/tools/stats/verdicts.h"
+#include "sim/tools/results/statistics.h"
+#include "sim/tools/results/verdicts.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

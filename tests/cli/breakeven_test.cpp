@@ -5,7 +5,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/results/metric_labels.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

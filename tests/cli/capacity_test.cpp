@@ -2,7 +2,7 @@
 // correct confidence interval and cause. Method: random configs run just below and above the limit.
 // One M/M/1 server has a p99 of ln 100 / (mu - lambda), which stays below t up to lambda = mu - ln
 // 100 / t, and saturates at lambda = mu. Fully replicated nodes share load evenly.
-#include "sim/tools/capacity/capacity.h"
+#include "sim/tools/search/capacity.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -17,6 +17,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
+#include "sim/tools/output/capacity_document.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -290,8 +291,7 @@ TEST(Capacity, EvenLoadEstimateMentionsKeySkewOnlyIfKeysAreSkewed) {
 }
 
 /// The last summary line for designs "ring" and "jump" with these max throughputs under two seeds.
-std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
-                              std::optional<Rate> rate = {}) {
+std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits) {
   const ConfigFile config = config_from_text(
       R"({ "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } } })", "c.json", {},
       built_in());
@@ -301,9 +301,8 @@ std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
     c.values = config.points[i * config.replications].values;
     c.limits.values = limits[i];
     c.limit = mean_of(c.limits, kDefaultAlpha);
-    if (rate) c.nodes = static_cast<std::uint32_t>(std::ranges::max(limits[i]));
   }
-  const CapacityOptions options{.rate = rate, .seeds = 2};
+  const CapacityOptions options{.seeds = 2};
   assess_capacities(config, options, found);
   return capacity_document(config, found, options).summary_lines().back();
 }
@@ -316,14 +315,6 @@ TEST(Capacity, RanksDesignsByMaxThroughputAndReportsTies) {
   const std::string noisy = verdict_on_limits({{{100e3, 200e3}, {130e3, 110e3}}});
   EXPECT_TRUE(noisy.starts_with("Inconclusive by mean max throughput with 2 seeds: ring")) << noisy;
   EXPECT_TRUE(noisy.ends_with("; try --seeds 8")) << noisy;
-}
-
-TEST(Capacity, RanksDesignsByRequiredNodeCountAndReportsTies) {
-  const std::string begin = "Fewest nodes for 400k ops/s: ";
-  EXPECT_EQ(verdict_on_limits({{{30}, {20}}}, Rate{400e3}),
-            begin + "jump (20 nodes), ahead of ring (30 nodes)");
-  EXPECT_EQ(verdict_on_limits({{{30}, {31}}}, Rate{400e3}),
-            begin + "tie, within 10%: ring (30 nodes); jump (31 nodes)");
 }
 
 TEST(Capacity, RejectsSpareNodeCountThatLeavesNoServingNodes) {

@@ -12,7 +12,8 @@
 #include <vector>
 
 #include "sim/scenario/run.h"
-#include "sim/tools/capacity/capacity.h"
+#include "sim/tools/output/capacity_document.h"
+#include "sim/tools/search/capacity.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -15,8 +15,8 @@
 #include "sim/engine/random.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/compare/comparison.h"
-#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/output/comparison.h"
+#include "sim/tools/results/metric_labels.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -8,9 +8,9 @@
 
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/ranking.h"
-#include "sim/tools/stats/verdicts.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/ranking.h"
+#include "sim/tools/results/verdicts.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

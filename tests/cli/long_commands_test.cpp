@@ -10,13 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/advise/advise.h"
-#include "sim/tools/breakeven/breakeven.h"
-#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/run_length.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/search/advise.h"
+#include "sim/tools/search/breakeven.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/sweep/command_cost.h"
-#include "sim/tools/sweep/run_length.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -6,8 +6,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/metric_values.h"
 #include "tests/cli/built_in.h"
 #include "tests/tools/fit/fit_support.h"
 

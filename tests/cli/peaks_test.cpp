@@ -9,9 +9,10 @@
 #include <utility>
 
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/output/event_tables.h"
+#include "sim/tools/output/run_document.h"
+#include "sim/tools/results/event_effects.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/runs/run_document.h"
-#include "sim/tools/summary/event_effects.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

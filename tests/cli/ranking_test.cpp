@@ -2,7 +2,7 @@
 // hand-made runs for each clause of the rule; random sweeps of all systems, whose summary is
 // checked against points.csv and the printed table. All seeds are fixed, so no test fails by
 // chance.
-#include "sim/tools/ranking/ranking.h"
+#include "sim/tools/results/ranking.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -16,9 +16,9 @@
 
 #include "sim/engine/random.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/output/data_table.h"
-#include "sim/tools/stats/slo.h"
+#include "sim/tools/results/slo.h"
+#include "sim/tools/search/capacity.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 
@@ -309,7 +309,7 @@ TEST(Ranking, DesignThatBreaksALimitComesAfterSloMissesAndBeforeTheBaseline) {
   EXPECT_EQ(disqualification_label(r.flags[1]), "breaks limit");
   EXPECT_EQ(
       s.lines(),
-      (SummaryLines{"Limit broken: huge (largest partition 8.00 GiB > the recommended 100 MB)",
+      (SummaryLines{"Limit exceeded: huge (largest partition 8.00 GiB > the recommended 100 MB)",
                     "Baseline, not ranked: base (100us)", "SLO missed: slow (p99 6.00ms > 5ms)",
                     "Best by p99: near (1.00ms), the only design that passes"}));
 }
@@ -323,7 +323,7 @@ TEST(Ranking, HasNoWinnerIfAllBreakALimitAndStillReportsTheSlo) {
                     {"/metrics/limits/key_writes/limit", {500}}});
   EXPECT_EQ(s.lines(),
             (SummaryLines{
-                "Limit broken by all: a (largest partition 8.00 GiB > the recommended 100 MB); "
+                "Limit exceeded by all: a (largest partition 8.00 GiB > the recommended 100 MB); "
                 "b (writes of the hottest partition key 1.00k ops/s > the limit of 500 ops/s)",
                 "SLO missed: b (p99 6.00ms > 5ms)",
                 "No design passes; closest: b (writes of the hottest partition key 1.00k ops/s > "

@@ -12,9 +12,9 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/help/gallery.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/report/report_run.h"
+#include "sim/tools/output/gallery.h"
+#include "sim/tools/output/report_run.h"
+#include "sim/tools/results/metric_text.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 

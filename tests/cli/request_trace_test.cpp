@@ -17,6 +17,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/results/shell_quoting.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "sim/engine/error.h"
-#include "sim/tools/compare/compare_measured.h"
-#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/fit/compare_measured.h"
+#include "sim/tools/fit/measurements.h"
 #include "tests/cli/config_commands.h"
 
 namespace shardsim {

@@ -12,8 +12,8 @@
 #include "sim/scenario/pilot.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/search/capacity.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

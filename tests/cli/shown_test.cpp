@@ -12,8 +12,8 @@
 #include "sim/config/readable.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/output/data_table.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/stats/statistics.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/statistics.h"
 #include "tests/cli/bad_config.h"
 
 namespace shardsim {

@@ -11,8 +11,8 @@
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/results/measured_throughput.h"
 #include "sim/tools/sweep/run_sweep.h"
-#include "sim/tools/values/measured_throughput.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -11,9 +11,9 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/document.h"
-#include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/metric_values.h"
 
 namespace shardsim {
 namespace {

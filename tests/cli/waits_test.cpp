@@ -10,7 +10,7 @@
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/diagnosis/bottleneck.h"
+#include "sim/tools/results/bottleneck.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

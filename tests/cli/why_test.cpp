@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/tools/diagnosis/bottleneck.h"
+#include "sim/tools/results/bottleneck.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -15,9 +15,9 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metrics_json.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/help/glossary.h"
-#include "sim/tools/help/settings.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/output/glossary.h"
+#include "sim/tools/output/settings.h"
+#include "sim/tools/results/metric_values.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 

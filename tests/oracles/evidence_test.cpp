@@ -12,7 +12,7 @@
 #include "sim/cluster/placement.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
-#include "sim/tools/stats/statistics.h"
+#include "sim/tools/results/statistics.h"
 
 namespace shardsim {
 namespace {

@@ -28,6 +28,7 @@ import tempfile
 
 SYSTEMS = ["kv_store", "time_series", "feed", "video", "analytics", "orders"]
 EMPTY_CHALLENGE = {"challenges": {"normal": {}}}
+TIMED_CHALLENGE = {"challenges": {"normal": {"window": "1s"}}}  # the trials of a search keep its times
 FEATURES = {
     "none": {},
     "pauses": {"cluster.node.pauses": {"every": "20ms", "length": "10ms"}},
@@ -135,19 +136,20 @@ def same_run(case):
 
 
 def same_rate(case):
-    plain, challenged = case.max_rate(), case.max_rate(**EMPTY_CHALLENGE)
+    plain, challenged = case.max_rate(), case.max_rate(**case.rng.choice([EMPTY_CHALLENGE, TIMED_CHALLENGE]))
     if differ(plain, challenged):
         yield f"a max throughput of {plain} becomes {challenged}"
 
 
 def same_size(case):
-    plain, challenged = case.fewest_nodes(), case.fewest_nodes(**EMPTY_CHALLENGE)
+    plain = case.fewest_nodes()
+    challenged = case.fewest_nodes(**case.rng.choice([EMPTY_CHALLENGE, TIMED_CHALLENGE]))
     if differ(plain, challenged) and not (plain and challenged and abs(plain - challenged) == 1):
         yield f"{plain} nodes become {challenged}"
 
 
 def rate_lasts(case):
-    challenge = case.rng.choice([{}, EMPTY_CHALLENGE])
+    challenge = case.rng.choice([{}, TIMED_CHALLENGE])
     rate = case.max_rate(**challenge)
     if rate and not case.holds(rate=rate):
         yield f"the max throughput of {rate} fails, with {challenge}"
@@ -156,7 +158,7 @@ def rate_lasts(case):
 
 
 def size_lasts(case):
-    challenge = case.rng.choice([{}, EMPTY_CHALLENGE])
+    challenge = case.rng.choice([{}, TIMED_CHALLENGE])
     nodes, rate = case.fewest_nodes(**challenge), case.rate_at(1)
     if nodes and not case.holds(nodes=round(nodes), rate=rate):
         yield f"the fewest nodes, {nodes}, fail, with {challenge}"

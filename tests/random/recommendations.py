@@ -61,7 +61,7 @@ def size_of(binary, problem, design, *options):
     done = subprocess.run([binary, "capacity", *problem, "--design", design, "--fewest-nodes", "--json", "--jobs=1",
                            *options], capture_output=True, text=True, check=False)
     assert done.returncode in (0, 3), done.stderr
-    return json.loads(done.stdout)["strategies"][0]["sized"]["nodes"], "Caution: this is close" in done.stdout
+    return json.loads(done.stdout)["strategies"][0]["sized"]["nodes"], "Caution: this is borderline" in done.stdout
 
 
 def alternatives_of(point):
@@ -76,7 +76,7 @@ def alternatives_of(point):
 def is_close_and_refuted(quick, full):
     checks = [design.get("seed_check") for design in full["designs"] if design["name"] == quick["recommended"]]
     is_refuted = any(check and not check["confirmed"] for check in checks)
-    return is_refuted and "Caution: this is close" in " ".join(quick["verdict"])
+    return is_refuted and "Caution: this is borderline" in " ".join(quick["verdict"])
 
 
 def check(binary, seed):

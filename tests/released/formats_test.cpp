@@ -15,8 +15,8 @@
 
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
+#include "sim/tools/results/migrate.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/stored/migrate.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 

@@ -15,9 +15,9 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/settings/expectations.h"
-#include "sim/tools/stats/verdicts.h"
-#include "sim/tools/values/run_record.h"
+#include "sim/tools/results/expectations.h"
+#include "sim/tools/results/run_record.h"
+#include "sim/tools/results/verdicts.h"
 
 namespace shardsim {
 

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "sim/metrics/run_metrics.h"
-#include "sim/tools/diagnosis/bottleneck.h"
+#include "sim/tools/results/bottleneck.h"
+#include "sim/tools/results/metric_values.h"
 #include "sim/tools/search/searched_design.h"
-#include "sim/tools/values/metric_values.h"
 #include "tests/systems/contention/run_metrics_of.h"
 
 namespace shardsim::cache_machines {

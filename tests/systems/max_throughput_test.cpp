@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/records/whole_file.h"
-#include "sim/tools/capacity/capacity.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/search/max_rate.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"

@@ -14,7 +14,7 @@
 
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/help/settings.h"
+#include "sim/tools/output/settings.h"
 #include "tests/support/built_in.h"
 
 namespace shardsim::short_runs {

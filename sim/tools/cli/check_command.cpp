@@ -8,7 +8,7 @@
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/resolver.h"
-#include "sim/tools/help/settings.h"
+#include "sim/tools/output/settings.h"
 #include "sim/tools/sweep/config_check.h"
 
 namespace shardsim {
@@ -46,7 +46,7 @@ ConfigCheck check_config_argument(const Session& session, const CheckArguments& 
                               .add_plugins = !registered_plugins(session.registries).empty()};
     add_swept_values(arguments.over, overrides);
     ConfigFile config =
-        load_config(resolve_config_path(file, &session.terminal), overrides, session.registries);
+        load_config(config_path_with_note(file, session.terminal), overrides, session.registries);
     check_config(config, check);
     for (const Problem& note : config.resolution->notes) {
       if (arguments.resolved) check.findings.push_back({note});

@@ -10,10 +10,11 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/cli/run_config.h"
-#include "sim/tools/compare/compare_measured.h"
-#include "sim/tools/compare/comparison.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/fit/compare_measured.h"
+#include "sim/tools/output/comparison.h"
+#include "sim/tools/results/shell_quoting.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
@@ -71,7 +72,7 @@ std::string run_if_config_and_get_result_path(const Session& session,
   };
   std::error_code unknown;
   if (std::filesystem::is_directory(config_or_result, unknown)) return stored(config_or_result);
-  const std::string file = resolve_config_path(config_or_result, &session.terminal);
+  const std::string file = config_path_with_note(config_or_result, session.terminal);
   if (is_result_json(read_entire_file(file))) return stored(file);
   const bool single = !load_config(file, {.set = set, .seed = {}}, session.registries).swept;
   RunArguments a;

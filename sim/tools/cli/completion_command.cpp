@@ -15,8 +15,8 @@
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/short_names.h"
-#include "sim/tools/help/explain_challenges.h"
-#include "sim/tools/help/settings.h"
+#include "sim/tools/output/explain_challenges.h"
+#include "sim/tools/output/settings.h"
 
 namespace shardsim {
 

@@ -8,10 +8,10 @@
 #include "sim/config/nearest.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/help/explainer.h"
-#include "sim/tools/help/gallery.h"
-#include "sim/tools/help/scenario_list.h"
-#include "sim/tools/help/settings.h"
+#include "sim/tools/output/explainer.h"
+#include "sim/tools/output/gallery.h"
+#include "sim/tools/output/scenario_list.h"
+#include "sim/tools/output/settings.h"
 #include "sim/tools/runs/result_file.h"
 
 // The commands that describe shardsim's own names: list, explain and schema.

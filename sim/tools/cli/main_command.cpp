@@ -26,9 +26,9 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/results/declared_traits.h"
+#include "sim/tools/results/metric_values.h"
 #include "sim/tools/runs/output_claims.h"
-#include "sim/tools/values/declared_traits.h"
-#include "sim/tools/values/metric_values.h"
 
 namespace shardsim {
 

@@ -7,7 +7,7 @@
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/stored/migrate.h"
+#include "sim/tools/results/migrate.h"
 
 namespace shardsim {
 

@@ -15,11 +15,12 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/short_names.h"
+#include "sim/tools/output/sweep_files.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/results/shell_quoting.h"
+#include "sim/tools/results/top_settings.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/settings/top_settings.h"
-#include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 
@@ -255,7 +256,7 @@ ConfigOverrides ConfigArguments::overrides() const {
 }
 
 ConfigFile ConfigArguments::load_config_requiring_plugin_use(const Session& session) const {
-  const std::string file = resolve_config_path(config, &session.terminal);
+  const std::string file = config_path_with_note(config, session.terminal);
   ConfigFile loaded = is_sweep_folder(file)
                           ? load_config_of_stored_sweep(file, overrides(), session.registries)
                           : load_config(file, overrides(), session.registries);
@@ -276,6 +277,13 @@ void SearchArguments::add_search_options(CLI::App& command, const char* seeds_he
   add_verbose_option(command, verbose);
   command.add_flag("--json", json, "Print JSON instead of a table");
   command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
+}
+
+std::string config_path_with_note(const std::string& name_or_path, const Terminal& terminal) {
+  std::string note;
+  std::string path = resolve_config_path(name_or_path, &note);
+  if (!note.empty()) print_message(terminal, note);
+  return path;
 }
 
 }  // namespace shardsim

@@ -9,7 +9,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/settings/sweep_points.h"
+#include "sim/tools/results/sweep_points.h"
 
 namespace shardsim {
 
@@ -144,5 +144,8 @@ struct SearchArguments : ConfigArguments {
   /// Adds --seeds, --jobs, --format, --verbose, --json and --quiet. A comparison needs two seeds.
   void add_search_options(CLI::App& command, const char* seeds_help, int min_seeds = 2);
 };
+
+/// resolve_config_path(), with its note printed.
+std::string config_path_with_note(const std::string& name_or_path, const Terminal& terminal);
 
 }  // namespace shardsim

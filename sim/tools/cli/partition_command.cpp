@@ -15,8 +15,8 @@
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/progress.h"
+#include "sim/tools/output/run_document.h"
 #include "sim/tools/runs/result_folder.h"
-#include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/sweep/run_sweep.h"
 

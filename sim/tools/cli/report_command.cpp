@@ -8,12 +8,12 @@
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/report/chart_choice.h"
-#include "sim/tools/report/report_data.h"
-#include "sim/tools/report/report_page.h"
-#include "sim/tools/report/report_scorecard.h"
+#include "sim/tools/output/chart_choice.h"
+#include "sim/tools/output/report_data.h"
+#include "sim/tools/output/report_page.h"
+#include "sim/tools/output/report_scorecard.h"
+#include "sim/tools/results/selection.h"
 #include "sim/tools/runs/output_claims.h"
-#include "sim/tools/values/selection.h"
 
 namespace shardsim {
 
@@ -68,9 +68,8 @@ struct ReportArguments {
                       "Write the report's data as JSON; HTML only with --out");
     command.add_flag("--atlas", atlas,
                      "Build a site with the stored results of all built-in scenarios");
-    command.add_flag(
-        "--laboratory", laboratory,
-        "Build an interactive page with the six problems and the placement strategies");
+    command.add_flag("--laboratory", laboratory,
+                     "Build an interactive page with the six systems and the placement strategies");
   }
 };
 
@@ -86,7 +85,8 @@ int write_scenario_catalog(const Session& session, const ReportArguments& argume
                                                 "results/reference/make --missing writes it",
                                                 config));
   }
-  print_document(session, Document{}.verbatim("Atlas: " + (folder / "index.html").string()));
+  print_document(session,
+                 Document{}.verbatim("Scenario reports: " + (folder / "index.html").string()));
   return kGood;
 }
 

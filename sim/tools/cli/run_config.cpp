@@ -15,32 +15,33 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
+#include "sim/tools/cli/trace_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/config/size_units.h"
+#include "sim/tools/output/advisor_hooks.h"
+#include "sim/tools/output/assessment_output.h"
+#include "sim/tools/output/design_summaries.h"
 #include "sim/tools/output/progress.h"
+#include "sim/tools/output/run_document.h"
+#include "sim/tools/output/scorecard_text.h"
+#include "sim/tools/output/sweep_document.h"
+#include "sim/tools/output/sweep_files.h"
+#include "sim/tools/results/migrate.h"
+#include "sim/tools/results/schema_settings.h"
+#include "sim/tools/results/shell_quoting.h"
+#include "sim/tools/results/slo.h"
+#include "sim/tools/results/summarize_run.h"
+#include "sim/tools/results/top_settings.h"
 #include "sim/tools/runs/result_folder.h"
-#include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/runs/trials.h"
-#include "sim/tools/scorecard/wording/scorecard_text.h"
 #include "sim/tools/search/design_throughput.h"
-#include "sim/tools/settings/schema_settings.h"
-#include "sim/tools/settings/top_settings.h"
-#include "sim/tools/stats/slo.h"
-#include "sim/tools/stored/migrate.h"
-#include "sim/tools/summary/summarize_run.h"
-#include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/command_cost.h"
-#include "sim/tools/sweep/design_summaries.h"
 #include "sim/tools/sweep/rerun_comparison.h"
 #include "sim/tools/sweep/shared_sweep.h"
-#include "sim/tools/sweep/sweep_document.h"
-#include "sim/tools/sweep/sweep_files.h"
-#include "sim/tools/why/trace_file.h"
 
 namespace shardsim {
 
@@ -508,7 +509,7 @@ int run_config(const Session& session, const RunArguments& given) {
         fmt::format("--format {} prints the best plan, so it can't be combined with {}",
                     a.plan_format, a.json ? "--json" : "--shard"));
   }
-  const std::string file = resolve_config_path(a.config, &session.terminal);
+  const std::string file = config_path_with_note(a.config, session.terminal);
   if (file != a.config && is_sweep_folder(a.config)) {
     print_message(session.terminal,
                   fmt::format("note: running {}; {}/ names the stored sweep", file, a.config));

@@ -15,10 +15,6 @@
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/advise/advise.h"
-#include "sim/tools/assessment/assessment_output.h"
-#include "sim/tools/breakeven/breakeven.h"
-#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/cell_config.h"
@@ -28,16 +24,24 @@
 #include "sim/tools/config/resolver.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/help/setting_quantity.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/advise_document.h"
+#include "sim/tools/output/assessment_output.h"
+#include "sim/tools/output/breakeven_document.h"
+#include "sim/tools/output/capacity_document.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/ranking/design_names.h"
-#include "sim/tools/report/report_data.h"
-#include "sim/tools/runs/run_document.h"
+#include "sim/tools/output/report_data.h"
+#include "sim/tools/output/run_document.h"
+#include "sim/tools/output/setting_quantity.h"
+#include "sim/tools/results/design_names.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/shell_quoting.h"
+#include "sim/tools/results/shown_metric.h"
+#include "sim/tools/results/slo.h"
+#include "sim/tools/search/advise.h"
+#include "sim/tools/search/breakeven.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/search/searched_design.h"
-#include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/command_cost.h"
-#include "sim/tools/values/shown_metric.h"
 
 // The commands that search with many short runs: capacity, breakeven and advise.
 
@@ -63,7 +67,7 @@ struct CapacityArguments : SearchArguments {
     command.add_flag("--fewest-nodes", fewest_nodes,
                      "Find the machines that each design needs for the config's load and data");
     add_value_option(command, "--rate", rate, "RATE", "The same for this rate, such as 40k/s");
-    command.add_flag("--quick", quick, "Estimate the limit from short runs, several times faster");
+    command.add_flag("--quick", quick, "Estimate the limit, several times faster");
     add_value_option(command, "--spare", spare, "N|zone",
                      "Assume a permanent worst-case failure of N nodes or a zone");
     add_value_option(command, "--tolerance", tolerance, "PERCENT",
@@ -186,7 +190,7 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
   overrides.add_plugins = !registered_plugins(session.registries).empty();
   overrides.keeps_problem_rate = arguments.fewest_nodes || !arguments.rate.empty();
   const ConfigFile config =
-      with_slo_in_challenges(load_config(resolve_config_path(arguments.config, &session.terminal),
+      with_slo_in_challenges(load_config(config_path_with_note(arguments.config, session.terminal),
                                          overrides, session.registries),
                              arguments.objective);
   const Terminal& t = session.terminal;

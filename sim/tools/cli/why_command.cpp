@@ -2,13 +2,13 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
-#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
+#include "sim/tools/cli/trace_file.h"
+#include "sim/tools/cli/why.h"
+#include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/report/report_data.h"
+#include "sim/tools/output/report_data.h"
 #include "sim/tools/sweep/command_cost.h"
-#include "sim/tools/why/trace_file.h"
-#include "sim/tools/why/why.h"
 
 namespace shardsim {
 

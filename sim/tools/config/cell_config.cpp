@@ -14,9 +14,9 @@
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/load_forms.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/output/metric_labels.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/results/design_names.h"
+#include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <span>
 
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/results/shell_quoting.h"
 
 namespace shardsim {
 

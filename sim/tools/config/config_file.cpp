@@ -22,10 +22,10 @@
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/stored_origins.h"
 #include "sim/tools/config/strengths.h"
-#include "sim/tools/settings/schema_settings.h"
-#include "sim/tools/stats/slo.h"
-#include "sim/tools/values/result_members.h"
-#include "sim/tools/values/shown_metric.h"
+#include "sim/tools/results/result_members.h"
+#include "sim/tools/results/schema_settings.h"
+#include "sim/tools/results/shown_metric.h"
+#include "sim/tools/results/slo.h"
 
 namespace shardsim {
 

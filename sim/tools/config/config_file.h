@@ -10,10 +10,10 @@
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/scenario/scenario.h"
-#include "sim/tools/settings/expectations.h"
-#include "sim/tools/settings/sweep_points.h"
-#include "sim/tools/stats/answer_template.h"
-#include "sim/tools/summary/ranking_summary.h"
+#include "sim/tools/results/answer_template.h"
+#include "sim/tools/results/expectations.h"
+#include "sim/tools/results/ranking.h"
+#include "sim/tools/results/sweep_points.h"
 
 namespace shardsim {
 

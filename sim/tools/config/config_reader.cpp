@@ -39,10 +39,10 @@
 #include "sim/tools/config/sweep_alternatives.h"
 #include "sim/tools/config/top_values.h"
 #include "sim/tools/config/unused_settings.h"
-#include "sim/tools/settings/schema_settings.h"
-#include "sim/tools/settings/top_settings.h"
-#include "sim/tools/values/declared_traits.h"
-#include "sim/tools/values/shown_metric.h"
+#include "sim/tools/results/declared_traits.h"
+#include "sim/tools/results/schema_settings.h"
+#include "sim/tools/results/shown_metric.h"
+#include "sim/tools/results/top_settings.h"
 
 namespace shardsim {
 

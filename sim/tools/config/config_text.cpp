@@ -12,9 +12,9 @@
 #include "sim/records/record_reader.h"
 #include "sim/records/text_reader.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/output/terminal.h"
-#include "sim/tools/stored/migrate.h"
-#include "sim/tools/values/result_members.h"
+#include "sim/tools/results/migrate.h"
+#include "sim/tools/results/result_members.h"
+#include "sim/tools/results/shell_quoting.h"
 
 namespace shardsim {
 

@@ -18,7 +18,7 @@
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 
@@ -118,7 +118,7 @@ std::string derived_load_line(const ConfigFile& config) {
   }
   if (load.problem_rate_factor == 1 || config.points.empty()) return {};
   return fmt::format(
-      "Rate: {} of the problem's, for the smaller cluster (--set rate=N states yours)",
+      "Rate: {} of the system's default, for the smaller cluster (--set rate=N states yours)",
       readable_percent(load.problem_rate_factor));
 }
 

@@ -5,7 +5,7 @@
 
 #include "sim/config/value_origin.h"
 #include "sim/tools/config/shorthands.h"
-#include "sim/tools/values/declared_traits.h"
+#include "sim/tools/results/declared_traits.h"
 
 namespace shardsim {
 

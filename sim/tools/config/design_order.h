@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/settings/sweep_points.h"
+#include "sim/tools/results/sweep_points.h"
 
 namespace shardsim {
 

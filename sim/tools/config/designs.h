@@ -6,8 +6,8 @@
 
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/overridden_values.h"
-#include "sim/tools/settings/sweep_points.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/sweep_points.h"
+#include "sim/tools/results/top_settings.h"
 
 // Turns `designs` and `design` into values of a sweep. Nothing here reads a file or catches an
 // exception.

@@ -18,7 +18,7 @@
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/stored_origins.h"
-#include "sim/tools/values/result_members.h"
+#include "sim/tools/results/result_members.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/config/json_value.h"
-#include "sim/tools/settings/sweep_points.h"
+#include "sim/tools/results/sweep_points.h"
 
 namespace shardsim {
 

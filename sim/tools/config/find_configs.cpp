@@ -13,7 +13,6 @@
 #include "sim/config/spellings.h"
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 
@@ -207,17 +206,17 @@ bool is_built_in_scenario_name(const std::string& name_or_path) {
          !matching_scenario_paths(name_or_path, built_in_scenarios()).empty();
 }
 
-std::string resolve_config_path(const std::string& name_or_path, const Terminal* notes) {
+std::string resolve_config_path(const std::string& name_or_path, std::string* note) {
   std::error_code ignored;
   std::string file = existing_config_file(name_or_path);
   const bool plain = name_or_path.find('/') == file.npos && !name_or_path.ends_with(".json");
   if (!file.empty()) {
     unpack_data_files_for_rerun(file_text_or_empty(file));
-    if (!plain || notes == nullptr) return file;
+    if (!plain || note == nullptr) return file;
     const auto others = matching_scenario_paths(name_or_path, built_in_scenarios());
     if (!others.empty()) {
-      print_message(*notes, fmt::format("note: {} is the file {} here; the built-in scenario is {}",
-                                        name_or_path, file, others.front()));
+      *note = fmt::format("note: {} is the file {} here; the built-in scenario is {}", name_or_path,
+                          file, others.front());
     }
     return file;
   }

@@ -9,8 +9,6 @@
 
 namespace shardsim {
 
-struct Terminal;
-
 /// Writes an embedded config and its data files to a cache folder, and returns the config's path,
 /// so that it is read and rerun like any file. The folder is `shardsim` in $XDG_CACHE_HOME,
 /// ~/.cache or the temporary folder. Throws UsageError if a data file was too large to embed.
@@ -40,8 +38,8 @@ std::vector<BuiltInScenario> built_in_scenarios();
 
 /// The readable path for a config argument: a file, with or without ".json", or else a built-in
 /// scenario's name ("hot_keys") or path suffix ("gallery/copysets"). If a file shadows a built-in
-/// scenario, a note goes to `notes`. Throws UsageError if the name is ambiguous or misspelled.
-std::string resolve_config_path(const std::string& name_or_path, const Terminal* notes = nullptr);
+/// scenario, `note` says so. Throws UsageError if the name is ambiguous or misspelled.
+std::string resolve_config_path(const std::string& name_or_path, std::string* note = nullptr);
 
 /// The readable path of the built-in scenario that `extends` names; empty if there is none.
 /// `extending_file` never matches, so that it can extend its namesake.

@@ -15,7 +15,7 @@
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/stored_origins.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

@@ -7,7 +7,7 @@
 
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/results/schema_settings.h"
 
 namespace shardsim {
 

@@ -12,8 +12,8 @@
 #include "sim/config/text.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/config/shorthands.h"
-#include "sim/tools/settings/sweep_points.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/sweep_points.h"
+#include "sim/tools/results/top_settings.h"
 
 namespace shardsim {
 

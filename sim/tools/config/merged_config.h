@@ -8,8 +8,8 @@
 #include "sim/config/value_origin.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/overridden_values.h"
-#include "sim/tools/settings/sweep_points.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/sweep_points.h"
+#include "sim/tools/results/top_settings.h"
 
 // How one set of settings changes another: objects merge by member, null removes a member, and any
 // other value replaces. A mix, the rates of operations and a distribution are each one value.

@@ -6,8 +6,8 @@
 
 #include "sim/config/value_origin.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/output/terminal.h"
-#include "sim/tools/settings/sweep_points.h"
+#include "sim/tools/results/shell_quoting.h"
+#include "sim/tools/results/sweep_points.h"
 
 namespace shardsim {
 

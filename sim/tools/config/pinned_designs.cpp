@@ -8,7 +8,7 @@
 #include <string>
 
 #include "sim/tools/config/shorthands.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "sim/engine/error.h"
-#include "sim/tools/settings/sweep_points.h"
+#include "sim/tools/results/sweep_points.h"
 
 namespace shardsim {
 

@@ -17,8 +17,8 @@
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/strengths.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/output/metric_labels.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@
 
 #include "sim/config/nearest.h"
 #include "sim/config/value_origin.h"
-#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/results/design_names.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 
 #include "sim/tools/config/challenges.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/top_settings.h"
 
 namespace shardsim {
 

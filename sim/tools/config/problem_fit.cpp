@@ -19,7 +19,7 @@
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/merged_config.h"
 #include "sim/tools/config/window_placement.h"
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/results/shell_quoting.h"
 
 namespace shardsim {
 

@@ -1,6 +1,6 @@
 #include "sim/tools/config/schema_cost.h"
 
-#include "sim/tools/settings/schema_settings.h"
+#include "sim/tools/results/schema_settings.h"
 
 namespace shardsim {
 

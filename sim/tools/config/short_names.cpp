@@ -12,7 +12,7 @@
 #include "sim/config/spellings.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/known_names.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/top_settings.h"
 
 namespace shardsim {
 

@@ -7,7 +7,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/scenario/registries.h"
-#include "sim/tools/settings/sweep_points.h"
+#include "sim/tools/results/sweep_points.h"
 
 // Short names of common settings, for --set and --over. The table is fixed, so that a new setting
 // cannot change the meaning of a command line.

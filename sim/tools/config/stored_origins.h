@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "sim/config/json_value.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/top_settings.h"
 
 // JSON text has no origins, so a stored config lists them in its setting `origins`:
 //

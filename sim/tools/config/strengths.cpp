@@ -16,7 +16,7 @@
 #include "sim/tools/config/point_selection.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

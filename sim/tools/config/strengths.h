@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/tools/config/challenges.h"
-#include "sim/tools/scorecard/decision/challenge_strength.h"
+#include "sim/tools/results/challenge_strength.h"
 
 // Reads, sets and sweeps the strengths of challenges. Nothing here reads a file or catches an
 // exception.

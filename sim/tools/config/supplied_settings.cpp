@@ -11,7 +11,7 @@
 #include "sim/products/products.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/shorthands.h"
-#include "sim/tools/values/declared_traits.h"
+#include "sim/tools/results/declared_traits.h"
 
 namespace shardsim {
 

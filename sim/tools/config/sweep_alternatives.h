@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/top_settings.h"
 
 // The alternatives of a sweep: the values of its `also`, and the plug-ins of the command line.
 

@@ -5,7 +5,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/config/value_origin.h"
-#include "sim/tools/values/shown_metric.h"
+#include "sim/tools/results/shown_metric.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/settings/top_settings.h"
+#include "sim/tools/results/top_settings.h"
 
 // Readers of the TopSettings that do not depend on the points.
 

@@ -16,7 +16,7 @@
 #include "sim/tools/config/key_sweep.h"
 #include "sim/tools/config/sweep_caveats.h"
 #include "sim/tools/config/workload_shorthands.h"
-#include "sim/tools/values/shown_metric.h"
+#include "sim/tools/results/shown_metric.h"
 
 namespace shardsim {
 

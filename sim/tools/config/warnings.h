@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/scenario/plausibility.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

@@ -43,9 +43,10 @@ void place_background_work(JsonValue& run, const Scenario& scenario, Lines& line
   delay_window_until(scales.backlog_delay, run, scenario);
   if (scales.batch_period() <= scenario.duration - scenario.warmup) return;
   set_value(run, "/challenge/window", time_value(scales.batch_period()));
-  lines.push_back(fmt::format(
-      "Window: it follows the first batch of background work, and covers a period of {}",
-      text_of(scales.batch_period())));
+  lines.push_back(
+      fmt::format("Measurement interval: it follows the first batch of background work, and covers "
+                  "a period of {}",
+                  text_of(scales.batch_period())));
 }
 
 /// The nodes that are down in the steady state crash before the challenge.
@@ -69,7 +70,8 @@ void place_random_faults(JsonValue& run, const Scenario& scenario, Lines& lines)
                        "/faults"));
   delay_window_until(time_to_recover(scenario), run, scenario);
   lines.push_back(
-      fmt::format("Window: a challenge without events has {} down, for the random faults (/faults)",
+      fmt::format("Measurement interval: a challenge without events has {} down, for the random "
+                  "faults (/faults)",
                   format_count_with_noun(nodes.size(), "node")));
 }
 
@@ -84,8 +86,8 @@ void place_late_changes(JsonValue& run, const Scenario& scenario, Lines& lines) 
   const Duration skipped = first.at - (is_brief ? scenario.warmup : scenario.challenge.at);
   for (const TimedChange& change : late)
     set_value(run, change.setting, time_value(change.at - skipped));
-  lines.push_back(
-      fmt::format("Window: it skips to the change at {} ({})", text_of(first.at), first.setting));
+  lines.push_back(fmt::format("Measurement interval: it skips to the change at {} ({})",
+                              text_of(first.at), first.setting));
 }
 
 /// The window follows the end of a ramp, and half of the time to adapt.
@@ -95,8 +97,9 @@ void place_slow_ramps(JsonValue& run, const Scenario& scenario, Lines& lines) {
     const Duration ramp =
         std::max<Duration>((scenario.warmup - change.at) / 2, std::chrono::milliseconds{1});
     set_value(run, change.ramp_setting, time_value(ramp));
-    lines.push_back(fmt::format("Window: it follows the ramp of {}, which is shortened to {} ({})",
-                                text_of(change.ramp), text_of(ramp), change.ramp_setting));
+    lines.push_back(fmt::format(
+        "Measurement interval: it follows the ramp of {}, which is shortened to {} ({})",
+        text_of(change.ramp), text_of(ramp), change.ramp_setting));
   }
 }
 

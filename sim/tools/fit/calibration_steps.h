@@ -12,7 +12,7 @@
 
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
-#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/fit/measurements.h"
 
 namespace shardsim {
 

@@ -5,7 +5,7 @@
 
 #include <cmath>
 
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/scenario/registries.h"
-#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/fit/measurements.h"
 
 // Calibration turns measurements of a real database into the parameters of one simulated node: mean
 // service times by regression on CPU time, then their variability, pauses, the write-ahead log and

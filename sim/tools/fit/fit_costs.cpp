@@ -13,7 +13,8 @@
 #include "sim/tools/fit/calibration_warnings.h"
 #include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/fit/measured_system.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/shell_quoting.h"
 #include "sim/tools/runs/own_files.h"
 #include "sim/tools/runs/trials.h"
 

@@ -7,7 +7,7 @@
 #include "sim/engine/units.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
-#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/fit/measurements.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/runs/own_files.h"
 

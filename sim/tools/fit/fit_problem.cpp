@@ -8,6 +8,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_text.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/results/shell_quoting.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@
 #include "sim/config/nearest.h"
 #include "sim/config/text.h"
 #include "sim/engine/error.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -11,8 +11,8 @@
 #include "sim/records/file_read.h"
 #include "sim/records/time_column.h"
 #include "sim/tools/fit/fit_workload.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

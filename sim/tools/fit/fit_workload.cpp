@@ -20,9 +20,10 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/fit/fit_product.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/run_document.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/shell_quoting.h"
 #include "sim/tools/runs/own_files.h"
-#include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
 

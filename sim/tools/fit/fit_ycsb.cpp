@@ -10,11 +10,11 @@
 #include "sim/config/quantities.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
+#include "sim/tools/fit/measurements.h"
 #include "sim/tools/fit/ycsb_workload.h"
-#include "sim/tools/measurements/measurements.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/run_document.h"
+#include "sim/tools/results/metric_text.h"
 #include "sim/tools/runs/own_files.h"
-#include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
 

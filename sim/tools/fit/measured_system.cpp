@@ -11,7 +11,7 @@
 #include "sim/tools/fit/calibration_steps.h"
 #include "sim/tools/fit/fit_problem.h"
 #include "sim/tools/fit/fit_workload.h"
-#include "sim/tools/measurements/requests_log.h"
+#include "sim/tools/fit/requests_log.h"
 
 namespace shardsim {
 
@@ -37,7 +37,7 @@ void count_accesses_of_span(const MeasuredSystem& system, MeasuredSpan& span,
   span.seeks = span.reads.records / per_seek->second;
   notes.add(
       "Assumed",
-      fmt::format("{} seeks once per {} {}s, as in the problem; a column \"seeks\" overrides this",
+      fmt::format("{} seeks once per {} {}s, as in the system; a column \"seeks\" overrides this",
                   operation->name, per_seek->second, system.unit.name));
 }
 

@@ -7,7 +7,7 @@
 #include "sim/cluster/system_parts.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
-#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/fit/measurements.h"
 
 // Calibration works in the terms of a key-value store. These functions translate from the
 // operations and units of another system, and back.

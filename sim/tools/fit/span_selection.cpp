@@ -6,7 +6,7 @@
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/tools/fit/calibration_steps.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -11,7 +11,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/metrics/histogram.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

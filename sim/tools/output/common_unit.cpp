@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

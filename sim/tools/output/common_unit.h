@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/tools/output/data_table.h"
-#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/results/metric_labels.h"
 
 // One unit for many values, which a table's header or a chart's axis names once.
 

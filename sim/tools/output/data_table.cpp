@@ -13,9 +13,9 @@
 #include "sim/records/csv_text.h"
 #include "sim/tools/output/common_unit.h"
 #include "sim/tools/output/latex_text.h"
-#include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

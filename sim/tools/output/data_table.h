@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "sim/tools/values/estimate.h"
+#include "sim/tools/results/estimate.h"
 
 namespace shardsim {
 

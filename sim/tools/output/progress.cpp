@@ -12,7 +12,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/charts.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
 

@@ -59,9 +59,6 @@ std::string format_horizontal_bar(double filled_fraction, std::size_t width, boo
 /// with `indent` spaces.
 std::string wrap_text(std::string_view text, std::size_t width, std::size_t indent = 0);
 
-/// Quotes a text, if necessary, so that a shell reads it as one word.
-std::string quote_for_shell(std::string_view text);
-
 /// Prints "shardsim: " and a message to `err`. It is word-wrapped only if `err` is a terminal.
 /// As a JSON line, its type is its prefix "error: " or "warning: ", or else "note".
 void print_message(const Terminal& terminal, std::string_view message);

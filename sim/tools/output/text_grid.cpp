@@ -11,7 +11,7 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/tools/values/selection.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 

@@ -13,10 +13,10 @@
 #include "sim/config/text.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/program_files.h"
+#include "sim/tools/results/migrate.h"
+#include "sim/tools/results/result_members.h"
+#include "sim/tools/results/selection.h"
 #include "sim/tools/runs/kept_results.h"
-#include "sim/tools/stored/migrate.h"
-#include "sim/tools/values/result_members.h"
-#include "sim/tools/values/selection.h"
 
 namespace shardsim {
 

@@ -17,10 +17,10 @@
 #include "sim/metrics/metric_names.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/program_files.h"
+#include "sim/tools/results/migrate.h"
+#include "sim/tools/results/result_members.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/output_claims.h"
-#include "sim/tools/stored/migrate.h"
-#include "sim/tools/values/result_members.h"
 
 namespace shardsim {
 

@@ -15,9 +15,9 @@
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/assessment/not_modeled.h"
-#include "sim/tools/summary/summarize_run.h"
-#include "sim/tools/values/measured_throughput.h"
+#include "sim/tools/results/measured_throughput.h"
+#include "sim/tools/results/summarize_run.h"
+#include "sim/tools/runs/not_modeled.h"
 
 namespace shardsim {
 

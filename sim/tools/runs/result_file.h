@@ -14,10 +14,10 @@
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/warnings.h"
+#include "sim/tools/results/migrate.h"
+#include "sim/tools/results/result_members.h"
+#include "sim/tools/results/verdicts.h"
 #include "sim/tools/runs/own_files.h"
-#include "sim/tools/stats/verdicts.h"
-#include "sim/tools/stored/migrate.h"
-#include "sim/tools/values/result_members.h"
 
 namespace shardsim {
 

@@ -11,11 +11,11 @@
 #include "sim/engine/threads.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/results/summarize_run.h"
 #include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/runs/trials.h"
-#include "sim/tools/summary/summarize_run.h"
 
 namespace shardsim {
 

@@ -12,8 +12,8 @@
 
 #include "sim/scenario/run.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/results/run_record.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/values/run_record.h"
 
 // The Runner executes single runs, sweeps and searches. It owns the threads, the request budget,
 // the progress and the result files. Results never depend on the number of threads.

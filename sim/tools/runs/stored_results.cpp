@@ -15,10 +15,10 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/config/program_files.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/stored/migrate.h"
-#include "sim/tools/values/measured_throughput.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/results/measured_throughput.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/metric_values.h"
+#include "sim/tools/results/migrate.h"
 
 namespace shardsim {
 

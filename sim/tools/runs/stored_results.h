@@ -9,8 +9,8 @@
 
 #include "sim/metrics/run_metrics.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/results/run_record.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/values/run_record.h"
 
 namespace shardsim {
 

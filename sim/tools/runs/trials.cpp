@@ -11,8 +11,8 @@
 #include "sim/engine/check.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/results/migrate.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/stored/migrate.h"
 
 namespace shardsim {
 

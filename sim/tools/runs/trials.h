@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/scenario/run.h"
-#include "sim/tools/values/run_record.h"
+#include "sim/tools/results/run_record.h"
 
 // The commands simulate only through this file, and through run_point() for a whole result.
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/results/metric_text.h"
 
 // With dedicated replica sets, a cluster grows and shrinks by whole shards.
 

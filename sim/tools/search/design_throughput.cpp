@@ -5,8 +5,8 @@
 
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin.h"
+#include "sim/tools/results/slo.h"
 #include "sim/tools/runs/trials.h"
-#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 

@@ -11,10 +11,10 @@
 #include "sim/scenario/rare_requests.h"
 #include "sim/scenario/window_watch.h"
 #include "sim/tools/config/challenge_errors.h"
-#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/results/measured_throughput.h"
+#include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/served_cpu.h"
 #include "sim/tools/runs/trials.h"
-#include "sim/tools/values/measured_throughput.h"
-#include "sim/tools/values/served_cpu.h"
 
 namespace shardsim {
 

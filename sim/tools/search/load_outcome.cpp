@@ -6,9 +6,9 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/output/demand_text.h"
-#include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/judged_runs.h"
+#include "sim/tools/results/demand_text.h"
+#include "sim/tools/results/judged_runs.h"
+#include "sim/tools/results/metric_labels.h"
 
 namespace shardsim {
 

@@ -9,8 +9,8 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headroom.h"
-#include "sim/tools/stats/slo.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/results/metric_values.h"
+#include "sim/tools/results/slo.h"
 
 namespace shardsim {
 

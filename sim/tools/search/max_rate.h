@@ -2,9 +2,9 @@
 
 #include <cstdint>
 
+#include "sim/tools/results/measured_throughput.h"
 #include "sim/tools/search/design_trials.h"
 #include "sim/tools/search/find_limit.h"
-#include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
 

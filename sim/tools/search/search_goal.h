@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "sim/tools/results/seed_check.h"
 #include "sim/tools/search/axis_outcomes.h"
-#include "sim/tools/values/seed_check.h"
 
 namespace shardsim {
 

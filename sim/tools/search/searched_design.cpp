@@ -11,6 +11,7 @@
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/challenge_metrics.h"
 #include "sim/scenario/product_defaults.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/time_scales.h"
@@ -63,6 +64,13 @@ SweepValues quick_failover_in(const JsonValue& resolved) {
       adapt != nullptr && parse_duration(*adapt).value < kFailoverTime)
     values.emplace_back("/challenge/at", JsonValue::of_string(text_of(kFailoverTime)));
   return values;
+}
+
+/// Whether a run's challenge states neither times nor bounds nor extra requests.
+bool has_empty_challenge(const JsonValue& run) {
+  return value_at(run, "/workload/extra") == nullptr &&
+         std::ranges::all_of(run.find("challenge")->members,
+                             [](const auto& member) { return member.first == "name"; });
 }
 
 bool may_move_or_lose_data(const Scenario& scenario) {
@@ -176,8 +184,16 @@ SearchedDesign SearchedDesign::in_challenges(const ConfigFile& config, std::size
   if (first.closed_loop)
     set_value(run, kArrivalsSetting,
               open_loop_arrivals(std::max(1.0, estimate_run_cost(scenario).pilot.rate)));
-  SearchedDesign design{config, std::move(run)};
+  SearchedDesign design{config, run};
   if (!scenario.challenge.on) return design;
+  if (config.challenges.size() + config.notes.impossible_challenges.size() <= 1 &&
+      scenario.challenge.name == kNormalChallenge && design.course_.is_steady &&
+      !design.course_.has_changes && has_empty_challenge(run)) {
+    take_setting_from_config(run, "/challenge");
+    design = SearchedDesign{config, std::move(run)};
+    design.challenges_ = {scenario.challenge.name};
+    return design;
+  }
   design.cells_ = &config;
   design.design_ = without_challenge(first.values);
   design.replaces_closed_loop_ = first.closed_loop;

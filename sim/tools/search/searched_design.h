@@ -62,11 +62,14 @@ class SearchedDesign {
   SearchedDesign(const ConfigFile& origin, JsonValue run);
   /// A design in all its challenges, with open-loop arrivals in place of closed-loop clients.
   /// `point` is its first, and `config` must outlive it. With `any_size`, that includes the
-  /// challenges for which the configured cluster is too small.
+  /// challenges for which the configured cluster is too small. A steady load in an empty
+  /// challenge `normal` is the same design as without it.
   static SearchedDesign in_challenges(const ConfigFile& config, std::size_t point, bool any_size);
 
   /// In the order of their first runs. The one challenge of a config that names none has no name.
   const std::vector<std::string>& challenges() const { return challenges_; }
+  /// Whether its trials are the cells of a scorecard, which have short runs.
+  bool has_cells() const { return cells_ != nullptr; }
   /// Whether a scorecard leaves out this challenge, since the cluster cannot face it.
   bool is_impossible(const TrialPoint& point) const;
 

@@ -8,7 +8,7 @@
 
 #include "sim/metrics/resource_kinds.h"
 #include "sim/scenario/stored_space.h"
-#include "sim/tools/values/seed_check.h"
+#include "sim/tools/results/seed_check.h"
 
 namespace shardsim {
 

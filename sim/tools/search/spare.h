@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/scenario/scenario.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/results/metric_values.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/scenario/sample_plan.h"
-#include "sim/tools/values/measured_throughput.h"
+#include "sim/tools/results/measured_throughput.h"
 
 namespace shardsim {
 

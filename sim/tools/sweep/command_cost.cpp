@@ -14,13 +14,13 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/scenario/machine.h"
 #include "sim/scenario/shared_pilot.h"
-#include "sim/tools/advise/advise.h"
-#include "sim/tools/breakeven/breakeven.h"
-#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/config/schema_cost.h"
 #include "sim/tools/config/short_runs.h"
 #include "sim/tools/runs/kept_results.h"
-#include "sim/tools/scorecard/runs/challenge_runs.h"
+#include "sim/tools/search/advise.h"
+#include "sim/tools/search/breakeven.h"
+#include "sim/tools/search/capacity.h"
+#include "sim/tools/sweep/challenge_runs.h"
 #include "sim/tools/sweep/search_cost.h"
 
 namespace shardsim {

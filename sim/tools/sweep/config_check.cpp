@@ -10,9 +10,9 @@
 #include <set>
 
 #include "sim/config/readable.h"
-#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/config/schema_cost.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/assessment_output.h"
+#include "sim/tools/results/metric_text.h"
 #include "sim/tools/sweep/command_cost.h"
 #include "sim/tools/sweep/run_sweep.h"
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/runs/assessment.h"
 
 namespace shardsim {
 

@@ -10,12 +10,9 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/sweep/run_length.h"
+#include "sim/tools/runs/sweep_result.h"
 
 namespace shardsim {
-
-/// How many requests execute_sweep_until_settled() may simulate. Every point runs at least once.
-inline constexpr double kRequestBudget = 6e6;
 
 /// The max replications of execute_sweep_until_settled(), if one run of all `points` simulates
 /// `requests` requests.
@@ -50,21 +47,6 @@ struct SweepOptions {
   std::optional<RunLength> run_length{};
   std::vector<PointCost> point_costs{};  ///< see ResultStore
   OutputRules outputs{};                 ///< for `folder` and `csv`
-};
-
-struct SweepResult {
-  std::vector<RunRecord> runs{};  ///< in the order of ConfigFile::points
-  std::vector<Verdict> verdicts{};
-  std::string error{};  ///< why the index or the summary could not be written; empty if they were
-  /// The significance level. execute_sweep_until_settled() splits 5% across its interim looks.
-  double alpha{kDefaultAlpha};
-  bool settled{};  ///< more seeds would change nothing; set by execute_sweep_until_settled()
-  std::optional<RunLength> run_length{};  ///< the length of the runs, if the sweep chose it
-  double budget{kRequestBudget};          ///< what shorter runs had left of SweepOptions::budget
-  std::optional<BreakingPoint> breaking_point{};
-  std::optional<GrowthLimit> growth_limit{};
-  SeedChecks seed_checks{};
-  std::optional<HotKeyInOutage> hot_key_in_outage{};
 };
 
 /// Runs all points of a config. Each result is written into the folder at once, and `index.csv`,

@@ -8,8 +8,8 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin.h"
+#include "sim/tools/results/schema_settings.h"
 #include "sim/tools/search/max_rate.h"
-#include "sim/tools/settings/schema_settings.h"
 
 namespace shardsim {
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/capacity/capacity.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/search/design_throughput.h"
 
 namespace shardsim {

@@ -10,10 +10,10 @@
 #include "sim/engine/threads.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/stats/slo.h"
-#include "sim/tools/stats/verdicts.h"
-#include "sim/tools/values/shown_metric.h"
+#include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/shown_metric.h"
+#include "sim/tools/results/slo.h"
+#include "sim/tools/results/verdicts.h"
 
 namespace shardsim {
 
@@ -111,21 +111,6 @@ std::vector<std::vector<double>> predict_imbalances_of_points(const ConfigFile& 
   for (std::size_t point = 0; point < source.size(); ++point)
     predictions[point] = predictions[source[point]];
   return predictions;
-}
-
-std::string describe_seeds_and_length(std::span<const PointRuns> points,
-                                      std::optional<RunLength> chosen_length) {
-  std::size_t fewest = SIZE_MAX;
-  std::size_t most = 1;
-  for (const PointRuns& point : points) {
-    fewest = std::min(fewest, point.runs.size());
-    most = std::max(most, point.runs.size());
-  }
-  std::string text = format_counted_noun(static_cast<double>(most), "seed");
-  if (fewest < most) text = fmt::format("{} to {}", fewest, text);
-  if (!chosen_length) return text;
-  return fmt::format("{} of {} (/duration sets the length)", text,
-                     text_of(chosen_length->duration()));
 }
 
 }  // namespace shardsim

@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "sim/tools/stats/point_runs.h"
+#include "sim/tools/results/point_runs.h"
 #include "sim/tools/sweep/short_run_error.h"
 
 // The decisions of a sweep at an interim look: which points get more seeds, and whether its runs
@@ -29,9 +29,5 @@ bool needs_longer_runs(const ConfigFile& config, std::span<const RunRecord> runs
 /// first predictions agree have the same placement and keys, and share the others.
 std::vector<std::vector<double>> predict_imbalances_of_points(const ConfigFile& config,
                                                               std::uint32_t jobs);
-
-/// What a sweep chose: "3 to 8 seeds of 800ms each (/duration sets the length)".
-std::string describe_seeds_and_length(std::span<const PointRuns> points,
-                                      std::optional<RunLength> chosen_length);
 
 }  // namespace shardsim

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/runs/run_length.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/sweep/run_length.h"
 
 namespace shardsim {
 

@@ -5,7 +5,7 @@
 // checked against the means in its reference; tests/determinism reruns its first replication. After
 // changing a lab study, review the differences and regenerate the references with
 // results/reference/make.
-#include "sim/tools/help/gallery.h"
+#include "sim/tools/output/gallery.h"
 
 #include <gtest/gtest.h>
 
@@ -18,9 +18,9 @@
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/report/report_data.h"
-#include "sim/tools/settings/expectations.h"
+#include "sim/tools/output/report_data.h"
+#include "sim/tools/results/expectations.h"
+#include "sim/tools/results/metric_text.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"

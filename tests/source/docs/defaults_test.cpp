@@ -12,7 +12,7 @@
 #include "sim/config/explain.h"
 #include "sim/config/quantities.h"
 #include "sim/products/databases.h"
-#include "sim/tools/help/settings.h"
+#include "sim/tools/output/settings.h"
 #include "tests/source/docs/pages.h"
 #include "tests/support/built_in.h"
 

@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/tools/help/gallery.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/gallery.h"
+#include "sim/tools/results/metric_text.h"
 #include "tests/cli/built_in.h"
 #include "tests/source/docs/large_cluster_results.h"
 #include "tests/source/docs/pages.h"

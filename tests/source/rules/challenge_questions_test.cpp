@@ -20,44 +20,43 @@ using Counts = std::map<std::string, std::size_t>;
 const Counts kExceptions{
     // A challenge states its window and may extend it; any other run keeps its length. The two
     // store their measurements in different groups of metrics.
-    {"sim/scenario/run.cpp", 2},
+    {"sim/scenario/run.cpp", 1},
+    {"sim/scenario/window_watch.cpp", 1},
     {"sim/scenario/window_rare_requests.cpp", 1},
-    {"sim/tools/ranking/judged_runs.cpp", 1},
-    // These build the configs of a search's trials, and choose the cluster size that it tries
-    // first.
-    {"sim/tools/capacity/design_capacity.cpp", 2},
+    {"sim/tools/results/judged_runs.cpp", 1},
+    // It builds the configs of a search's trials.
     {"sim/tools/search/searched_design.cpp", 1},
     // A command's predicted time depends on how long its runs are.
     {"sim/tools/sweep/command_cost.cpp", 4},
     {"sim/tools/sweep/search_cost.cpp", 1},
     // These choose the defaults of rankings and of `advise`, or print the assumed settings.
     {"sim/tools/search/design_throughput.cpp", 1},
-    {"sim/tools/advise/advise.cpp", 1},
-    {"sim/tools/advise/change_trials.cpp", 1},
-    {"sim/tools/runs/assumed_defaults.cpp", 4},
-    {"sim/tools/runs/setup_document.cpp", 5},
-    {"sim/tools/runs/stated_values.cpp", 2},
+    {"sim/tools/search/advise.cpp", 1},
+    {"sim/tools/search/change_trials.cpp", 1},
+    {"sim/tools/output/assumed_defaults.cpp", 4},
+    {"sim/tools/output/setup_document.cpp", 5},
+    {"sim/tools/output/stated_values.cpp", 2},
     // Scorecards and rankings are derived, worded and stored separately.
     {"sim/scenario/plausibility.cpp", 3},
-    {"sim/tools/assessment/assessment.cpp", 1},
-    {"sim/tools/assessment/decision.cpp", 1},
-    {"sim/tools/breakeven/breakeven.cpp", 1},
-    {"sim/tools/capacity/capacity_document.cpp", 1},
-    {"sim/tools/capacity/capacity_json.cpp", 1},
-    {"sim/tools/capacity/size_caveats.cpp", 1},
+    {"sim/tools/runs/assessment.cpp", 1},
+    {"sim/tools/output/decision.cpp", 1},
+    {"sim/tools/search/breakeven.cpp", 1},
+    {"sim/tools/output/capacity_document.cpp", 1},
+    {"sim/tools/output/capacity_json.cpp", 1},
+    {"sim/tools/output/size_caveats.cpp", 1},
     {"sim/tools/cli/run_config.cpp", 4},
     {"sim/tools/cli/search_commands.cpp", 3},
-    {"sim/tools/compare/comparison.cpp", 1},
-    {"sim/tools/ranking/harms.cpp", 1},
-    {"sim/tools/ranking/ranking.cpp", 2},
-    {"sim/tools/report/report_data.cpp", 1},
-    {"sim/tools/runs/run_document.cpp", 1},
-    {"sim/tools/scorecard/wording/scorecard_text.cpp", 1},
-    {"sim/tools/summary/ranking_summary.cpp", 2},
+    {"sim/tools/output/comparison.cpp", 1},
+    {"sim/tools/results/harms.cpp", 1},
+    {"sim/tools/results/ranking.cpp", 2},
+    {"sim/tools/output/report_data.cpp", 1},
+    {"sim/tools/output/run_document.cpp", 1},
+    {"sim/tools/output/scorecard_text.cpp", 1},
+    {"sim/tools/output/ranking_summary.cpp", 2},
     {"sim/tools/sweep/run_sweep.cpp", 2},
-    {"sim/tools/sweep/sweep_document.cpp", 4},
-    {"sim/tools/sweep/sweep_files.cpp", 1},
-    {"sim/tools/why/why.cpp", 2},
+    {"sim/tools/output/sweep_document.cpp", 4},
+    {"sim/tools/output/sweep_files.cpp", 1},
+    {"sim/tools/cli/why.cpp", 2},
 };
 
 bool resolves_configs(const std::string& path) {
@@ -88,8 +87,8 @@ TEST(ChallengeQuestions, DetectsEachFormOfTheQuestion) {
       "if (scenario.challenge.on) {}\nif (config.challenges.empty()) {}\n"
       "if (run.challenge() != nullptr) {}\nif (config_.challenges.size() > 0) {}\n"
       "if (config.challenges.size() > 1) {}\nscenario.challenge.on = false;\n";
-  EXPECT_EQ(questions_in({{"sim/tools/why/a.cpp", text}, {"sim/tools/config/b.cpp", text}}),
-            (Counts{{"sim/tools/why/a.cpp", 4}}));
+  EXPECT_EQ(questions_in({{"sim/tools/cli/a.cpp", text}, {"sim/tools/config/b.cpp", text}}),
+            (Counts{{"sim/tools/cli/a.cpp", 4}}));
 }
 
 }  // namespace

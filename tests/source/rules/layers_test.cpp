@@ -93,6 +93,16 @@ TEST(Layers, FilesIncludeOnlyEarlierFoldersAndUsedLayers) {
   EXPECT_EQ(includes_against_layers(sources), Complaints{});
 }
 
+TEST(Layers, EveryFolderOfTheToolsIsDeclared) {
+  const std::vector<Layer> layers = declared_layers();
+  const Layer& tools = *std::ranges::find(layers, "tools", &Layer::name);
+  for (const SourceFile& file : read_sources()) {
+    if (!file.path.starts_with("sim/tools/")) continue;
+    EXPECT_TRUE(std::ranges::contains(tools.folders, file.path.substr(0, file.path.rfind('/'))))
+        << file.path;
+  }
+}
+
 TEST(Layers, LintDetectsIncludeOfALaterFolderOrAnUnusedLayer) {
   const auto is_refused = [](const std::string& from, const std::string& to) {
     return !includes_against_layers({{from, "#include \"" + to + "\"\n"}}).empty();
@@ -101,7 +111,7 @@ TEST(Layers, LintDetectsIncludeOfALaterFolderOrAnUnusedLayer) {
   EXPECT_TRUE(is_refused("sim/products/a.h", "sim/cluster/b.h"));
   EXPECT_TRUE(is_refused("sim/cluster/a.cpp", "sim/metrics/b.h"));
   EXPECT_TRUE(is_refused("sim/scenario/a.cpp", "sim/tools/config/b.h"));
-  EXPECT_TRUE(is_refused("sim/tools/output/a.cpp", "sim/tools/runs/b.h"));
+  EXPECT_TRUE(is_refused("sim/tools/runs/a.cpp", "sim/tools/output/b.h"));
   EXPECT_TRUE(is_refused("sim/tools/cli/a.cpp", "models/placement/b.h"));
   EXPECT_TRUE(is_refused("sim/tools/cli/a.cpp", "advisor/sql/b.h"));
   EXPECT_TRUE(is_refused("models/table/a.cpp", "advisor/plan/b.h"));
@@ -109,7 +119,7 @@ TEST(Layers, LintDetectsIncludeOfALaterFolderOrAnUnusedLayer) {
   EXPECT_TRUE(is_refused("sim/tools/unlisted/a.cpp", "sim/engine/b.h"));
   EXPECT_TRUE(is_refused("sim/engine/a.cpp", "a.h")) << "paths start at the root";
 
-  EXPECT_FALSE(is_refused("sim/tools/runs/a.cpp", "sim/tools/output/b.h"));
+  EXPECT_FALSE(is_refused("sim/tools/output/a.cpp", "sim/tools/runs/b.h"));
   EXPECT_FALSE(is_refused("advisor/hooks.cpp", "advisor/sql/b.h"));
   EXPECT_FALSE(is_refused("advisor/sql/a.cpp", "models/table/b.h"));
 }

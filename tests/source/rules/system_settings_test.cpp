@@ -18,7 +18,8 @@ constexpr std::array kTablesOfNames{"sim/tools/config/short_names.",
                                     "sim/tools/config/workload_shorthands.",
                                     "sim/config/renamed.",
                                     "sim/config/removed_names.",
-                                    "sim/tools/stored/"};
+                                    "sim/tools/results/format_",
+                                    "sim/tools/results/replace_removed_names."};
 
 bool names_setting_of(const std::string& system, const std::string& code) {
   return std::ranges::any_of(

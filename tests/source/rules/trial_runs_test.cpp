@@ -28,8 +28,8 @@ TEST(TrialRuns, OnlyTheFolderOfRunsCallsTheCore) {
 
 TEST(TrialRuns, DetectsACallFromACommand) {
   const std::string call = "run_scenario(scenario);\n";
-  EXPECT_EQ(callers_outside_runs({{"sim/tools/why/a.cpp", call}, {"sim/tools/runs/b.cpp", call}}),
-            Complaints{"sim/tools/why/a.cpp"});
+  EXPECT_EQ(callers_outside_runs({{"sim/tools/cli/a.cpp", call}, {"sim/tools/runs/b.cpp", call}}),
+            Complaints{"sim/tools/cli/a.cpp"});
 }
 
 }  // namespace

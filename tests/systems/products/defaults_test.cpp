@@ -11,9 +11,9 @@
 
 #include "sim/products/products.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/help/explainer.h"
+#include "sim/tools/output/explainer.h"
+#include "sim/tools/output/run_document.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/runs/run_document.h"
 #include "tests/systems/products/product_runs.h"
 
 namespace shardsim::products_test {

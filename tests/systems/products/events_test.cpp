@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sim/products/products.h"
-#include "sim/tools/assessment/not_modeled.h"
+#include "sim/tools/runs/not_modeled.h"
 #include "tests/systems/products/product_runs.h"
 
 namespace shardsim::products_test {

@@ -13,8 +13,8 @@
 #include "sim/products/product_omissions.h"
 #include "sim/products/products.h"
 #include "sim/records/whole_file.h"
-#include "sim/tools/assessment/not_modeled.h"
-#include "sim/tools/runs/run_document.h"
+#include "sim/tools/output/run_document.h"
+#include "sim/tools/runs/not_modeled.h"
 #include "tests/cli/built_in.h"
 #include "tests/systems/products/product_runs.h"
 

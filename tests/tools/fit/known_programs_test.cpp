@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/measurements/measurements.h"
-#include "sim/tools/measurements/requests_log.h"
+#include "sim/tools/fit/measurements.h"
+#include "sim/tools/fit/requests_log.h"
 #include "tests/tools/fit/fit_support.h"
 
 namespace shardsim::fit_support {

@@ -1,6 +1,6 @@
 // Goal: measurements are read in the formats that common tools write. Method: equivalent tables in
 // the conventions of several locales and tools must give the same numbers.
-#include "sim/tools/measurements/measured_table.h"
+#include "sim/tools/fit/measured_table.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

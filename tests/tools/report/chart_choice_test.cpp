@@ -1,6 +1,6 @@
 // Goal: `report` lays a sweep out as the user chooses, with one unit per axis and column. Method: a
 // made-up section whose max throughput is 1,000 ops/s per node, halved by skew; deterministic.
-#include "sim/tools/report/chart_choice.h"
+#include "sim/tools/output/chart_choice.h"
 
 #include <gtest/gtest.h>
 
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/engine/error.h"
-#include "sim/tools/report/report_section.h"
-#include "sim/tools/values/metric_values.h"
+#include "sim/tools/output/report_section.h"
+#include "sim/tools/results/metric_values.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -1,6 +1,6 @@
 // Goal: a report compares only related results, and its sections have distinct titles. Method:
 // made-up configs and sections; deterministic.
-#include "sim/tools/report/related_results.h"
+#include "sim/tools/output/related_results.h"
 
 #include <gtest/gtest.h>
 

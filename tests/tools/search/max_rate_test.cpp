@@ -15,10 +15,10 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/advise/advise.h"
-#include "sim/tools/capacity/capacity.h"
+#include "sim/tools/results/slo.h"
 #include "sim/tools/runs/trials.h"
-#include "sim/tools/stats/slo.h"
+#include "sim/tools/search/advise.h"
+#include "sim/tools/search/capacity.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

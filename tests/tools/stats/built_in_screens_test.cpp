@@ -11,7 +11,7 @@
 #include <set>
 
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/results/metric_labels.h"
 #include "tests/support/paths.h"
 #include "tests/tools/stats/stored_screen.h"
 

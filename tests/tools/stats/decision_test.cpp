@@ -1,13 +1,13 @@
 // Goal: a ranking is presented with short names, one table, a verdict and its reason. Method: rank
 // runs with made-up metrics; deterministic.
-#include "sim/tools/assessment/decision.h"
+#include "sim/tools/output/decision.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/tools/assessment/finding.h"
 #include "sim/tools/output/document.h"
-#include "sim/tools/output/metric_labels.h"
-#include "sim/tools/values/measured_throughput.h"
+#include "sim/tools/output/finding.h"
+#include "sim/tools/results/measured_throughput.h"
+#include "sim/tools/results/metric_labels.h"
 #include "tests/tools/stats/stored_screen.h"
 
 namespace shardsim {
@@ -170,7 +170,7 @@ TEST_F(DecisionOf, DesignThatLosesMoreDataRanksLastAndItsHarmIsStated) {
                    "More data lost, so ranked last: RF 1"}));
   EXPECT_TRUE(decision.verdicts.at(0).ends_with("the only design that loses no data"));
   EXPECT_EQ(decision.finding,
-            R"(Of the designs not flagged "loses data", "RF 3" has the lowest p99)");
+            R"(Of the designs not disqualified as "loses data", "RF 3" has the lowest p99)");
 }
 
 TEST_F(DecisionOf, HarmIsStatedBesideATableOfConditions) {

@@ -5,9 +5,9 @@
 
 #include <cmath>
 
-#include "sim/tools/assessment/decision.h"
-#include "sim/tools/summary/ranking_summary.h"
-#include "sim/tools/values/measured_throughput.h"
+#include "sim/tools/output/decision.h"
+#include "sim/tools/output/ranking_summary.h"
+#include "sim/tools/results/measured_throughput.h"
 #include "tests/support/built_in.h"
 
 namespace shardsim {

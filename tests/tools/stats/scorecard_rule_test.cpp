@@ -8,8 +8,8 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/metric_sinks.h"
-#include "sim/tools/scorecard/wording/scorecard_tables.h"
-#include "sim/tools/scorecard/wording/scorecard_text.h"
+#include "sim/tools/output/scorecard_tables.h"
+#include "sim/tools/output/scorecard_text.h"
 #include "tests/support/built_in.h"
 
 namespace shardsim {
@@ -148,7 +148,7 @@ TEST_F(ScorecardRule, PriceHasStaleReadsMachinesAndStorage) {
        {"/metrics/caches/cores", 12}});
   runs_.back().metrics.set(kStaleReads, 0.4);
   EXPECT_EQ(card()["price"],
-            R"(Price: stale reads 1.00% (40.0% in "hot key"); 3 cache machines x 4 cores; )"
+            R"(Trade-offs: stale reads 1.00% (40.0% in "hot key"); 3 cache machines x 4 cores; )"
             R"(2.00x the storage of "a")");
 }
 

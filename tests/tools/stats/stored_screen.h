@@ -9,8 +9,8 @@
 #include "sim/config/json_text.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/help/gallery.h"
-#include "sim/tools/sweep/sweep_document.h"
+#include "sim/tools/output/gallery.h"
+#include "sim/tools/output/sweep_document.h"
 #include "tests/support/built_in.h"
 
 namespace shardsim {

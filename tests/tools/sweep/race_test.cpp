@@ -14,8 +14,8 @@
 #include "sim/scenario/pilot.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/stats/statistics.h"
-#include "sim/tools/sweep/run_length.h"
+#include "sim/tools/results/statistics.h"
+#include "sim/tools/runs/run_length.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

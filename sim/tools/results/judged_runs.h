@@ -1,0 +1,23 @@
+#pragma once
+
+#include <span>
+
+#include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/design_checks.h"
+#include "sim/tools/results/point_runs.h"
+#include "sim/tools/results/slo.h"
+
+namespace shardsim {
+
+/// What the runs of a stated length have stored for judge(). Values are means over the seeds, and
+/// an overload under any seed counts.
+Measurement measurement_of(const PointRuns& point, std::span<const Expectation> slo);
+
+inline Judgment judge_runs(const PointRuns& point, std::span<const Expectation> slo) {
+  return judge(measurement_of(point, slo), goal_of(slo));
+}
+
+/// The verdict of one run. A cell has stored its own, and any other run is judged against `slo`.
+ChallengeOutcome outcome_of(const MetricValues& metrics, std::span<const Expectation> slo);
+
+}  // namespace shardsim
