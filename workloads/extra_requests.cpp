@@ -11,7 +11,10 @@
 namespace shardsim::workloads {
 
 void ExtraConfig::describe(Fields& settings, std::span<const Operation> operations) {
-  from = settings.challenge_start().value_or(from);
+  settings.field("at", at, "When they begin; by default with the challenge.");
+  settings.field("for", lasting, "How long they last; by default to the end.",
+                 {Duration{1}, std::chrono::hours{24 * 366}});
+  from = at.value_or(settings.challenge_start().value_or(from));
   settings.field("operation", operation, "The operation, which need not be in the mix.");
   settings.field("share", share, "Their rate as a multiple of the workload's; Poisson arrivals.",
                  {0, 1000, true});
@@ -49,13 +52,14 @@ ExtraRequests::ExtraRequests(std::span<const ExtraConfig> entries, Rate base_rat
     const double per_s = entry.share ? *entry.share * base_rate.per_second : entry.rate.per_second;
     if (per_s <= 0) continue;
     const OperationId operation = find_operation(input.operations, entry.operation).value();
-    Source& source =
-        sources_.emplace_back(Source{.operation = operation,
-                                     .per_s = per_s,
-                                     .is_poisson = entry.share.has_value(),
-                                     .hot_keys = entry.keys.value_or(0),
-                                     .is_batch = input.operations[operation.index()].is_batch,
-                                     .from = kStart + entry.from});
+    Source& source = sources_.emplace_back(
+        Source{.operation = operation,
+               .per_s = per_s,
+               .is_poisson = entry.share.has_value(),
+               .hot_keys = entry.keys.value_or(0),
+               .is_batch = input.operations[operation.index()].is_batch,
+               .from = kStart + entry.from,
+               .until = entry.lasting ? kStart + entry.from + *entry.lasting : kNever});
     // A rare batch job starts in the measured window, so that it runs only once.
     if (source.is_batch && per_s * seconds(window_end_ - window_start_) < 1)
       source.from = std::max(source.from, window_start_);
@@ -65,7 +69,8 @@ ExtraRequests::ExtraRequests(std::span<const ExtraConfig> entries, Rate base_rat
 
 Time ExtraRequests::Source::next() const {
   constexpr double kMaxNs = 4e18;
-  return from + Duration{static_cast<std::int64_t>(std::min(next_ns, kMaxNs))};
+  const Time time = from + Duration{static_cast<std::int64_t>(std::min(next_ns, kMaxNs))};
+  return time < until ? time : kNever;
 }
 
 void ExtraRequests::find_next_time() {
@@ -92,8 +97,8 @@ double ExtraRequests::expected_until(Time end_time, std::optional<OperationId> o
   double requests = 0;
   for (const Source& source : sources_) {
     if (end_time > source.from && operation.value_or(source.operation) == source.operation)
-      requests +=
-          std::max(source.per_s * seconds(end_time - source.from), source.is_batch ? 1.0 : 0.0);
+      requests += std::max(source.per_s * seconds(std::min(end_time, source.until) - source.from),
+                           source.is_batch ? 1.0 : 0.0);
   }
   return requests;
 }

@@ -11,13 +11,15 @@
 
 namespace shardsim::workloads {
 
-/// An entry of `extra`: requests on top of the rate and the mix, from the start of a challenge.
+/// An entry of `extra`: requests on top of the rate and the mix.
 struct ExtraConfig {
   std::string operation{};
   std::optional<double> share{};
   Rate rate{0};
   std::optional<std::uint32_t> keys{};
-  Duration from{};  ///< no setting: the start of the challenge
+  std::optional<Duration> at{};
+  std::optional<Duration> lasting{};
+  Duration from{};  ///< no setting: `at`, or else the start of the challenge
   void describe(Fields& settings, std::span<const Operation> operations);
 };
 
@@ -47,6 +49,7 @@ class ExtraRequests {
     std::uint32_t hot_keys{};
     bool is_batch{};
     Time from{};
+    Time until{kNever};
     double next_ns{};  ///< since `from`
     std::uint64_t sent{};
     Time next() const;

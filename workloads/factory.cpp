@@ -197,8 +197,18 @@ void BuiltInWorkloadFactory::add_time_scales(TimeScales& scales) const {
   for (std::size_t i = 0; i < config_.keys.flash.size(); ++i) {
     const FlashConfig& flash = config_.keys.flash[i];
     if (flash.share > 0)
-      scales.changes.push_back(
-          {fmt::format("/workload/keys/flash/{}/at", i), flash.at, flash.lasting});
+      scales.changes.push_back({.setting = fmt::format("/workload/keys/flash/{}/at", i),
+                                .at = flash.at,
+                                .lasts = flash.lasting,
+                                .name = fmt::format("hot key with {:.3g}%", 100 * flash.share)});
+  }
+  for (std::size_t i = 0; i < config_.extra.size(); ++i) {
+    const ExtraConfig& extra = config_.extra[i];
+    if (!extra.at && !extra.lasting) continue;
+    scales.changes.push_back({.setting = fmt::format("/workload/extra/{}/at", i),
+                              .at = extra.from,
+                              .lasts = extra.lasting,
+                              .name = fmt::format("extra {} requests", extra.operation)});
   }
   scales.drifts = effective_popularity_drift(config_.keys) > 0;
   try {
@@ -238,16 +248,19 @@ void BuiltInWorkloadFactory::describe_extra_requests(Fields& settings,
                                                      std::span<const Operation> operations) {
   std::vector<ExtraConfig>& extra = config_.extra;
   settings.list(
-      "extra", extra.size(), "In a challenge: requests on top of the rate and the mix.",
+      "extra", extra.size(),
+      "Requests on top of the rate and the mix, in a challenge or from a stated time.",
       [&](std::size_t n) { extra.resize(n); },
       [&](std::size_t i, Fields& inner) {
         ExtraConfig blank;
         (i < extra.size() ? extra[i] : blank).describe(inner, operations);
       });
   if (extra.empty()) return;
-  if (!settings.challenge_start()) {
-    settings.objection("extra",
-                       "extra requests begin with a challenge; move them into /challenges");
+  if (!settings.challenge_start() &&
+      !std::ranges::all_of(extra, [](const ExtraConfig& e) { return e.at.has_value(); })) {
+    settings.objection(
+        "extra",
+        R"(extra requests begin with a challenge; move them into /challenges, or give each its "at")");
   } else if (has_trace_ || config_.arrivals.process == ArrivalProcess::closed_loop) {
     settings.objection("extra", "a trace or a closed loop takes no extra requests; remove them");
   }

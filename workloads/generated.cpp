@@ -195,7 +195,7 @@ std::string_view GeneratedWorkload::needs_every_request() const {
   if (config_.arrivals.process == ArrivalProcess::on_off) {
     return "requests come in bursts (/workload/arrivals/process)";
   }
-  if (!config_.extra.empty()) return "a challenge adds requests (/workload/extra)";
+  if (!config_.extra.empty()) return "it has extra requests (/workload/extra)";
   if (!config_.keys.flash.empty()) return "a flash crowd makes a key hot (/workload/keys/flash)";
   if (config_.keys.distribution == KeyDistribution::latest &&
       mix_.share_of_operation(insert_op_) > 0) {

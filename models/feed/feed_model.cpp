@@ -156,7 +156,10 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
     // A fan-out lasts long, but begins at once.
     scales.deferred_work = store_time_sampling_rules(false).effects_last;
     if (config_.watch.on)
-      scales.changes.push_back({"/feed/watch/posts_at", config_.watch.posts_at, Duration{0}});
+      scales.changes.push_back({.setting = "/feed/watch/posts_at",
+                                .at = config_.watch.posts_at,
+                                .lasts = Duration{0},
+                                .name = "watched post"});
   }
   SettingTraits setting_traits() const override {
     return {.terms = {{"/feed/fan_out", "write", "fan-out on write"},
@@ -165,6 +168,7 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                       {"/feed/fan_out", "rates", "fan-out by rates"},
                       {"/feed/cache", "0s", "no cache"}},
             .timed_sections = {{"/feed/watch"}},
+            .timed_settings = {{"/feed/watch", "/feed/watch/posts_at"}},
             .data_file = "/feed/graph",
             .inputs_of_costs = {"/feed/page"},
             .inputs_of_assumptions = {"/feed/followers"},

@@ -99,12 +99,16 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
 
   void add_time_scales(TimeScales& scales) const override {
     if (config_.roll_over.on)
-      scales.changes.push_back({"/time_series/roll_over/at", config_.roll_over.at, Duration{0}});
+      scales.changes.push_back({.setting = "/time_series/roll_over/at",
+                                .at = config_.roll_over.at,
+                                .lasts = Duration{0},
+                                .name = "new window"});
     if (config_.merges_late_points())
       scales.backlog_delay = std::max(scales.backlog_delay, config_.merge_after);
   }
   SettingTraits setting_traits() const override {
     return {.timed_sections = {{"/time_series/roll_over"}},
+            .timed_settings = {{"/time_series/roll_over", "/time_series/roll_over/at"}},
             .inputs_of_assumptions = {"/time_series/write_batch", "/time_series/write_devices",
                                       "/time_series/series_per_core"},
             .has_lists_per_key = true,

@@ -127,6 +127,10 @@ class Catalogue {
                : pick_tag_from_upload(request.key, hash_integer(request.id.value));
   }
   bool is_for_trending_tag(const Request& request) const {
+    const Duration time = request.intended_start - kStart;
+    if (time < config_.trending_from.value_or(time) ||
+        time >= config_.trending_until.value_or(Duration::max()))
+      return false;
     return uniform_unit_interval(hash_integer(~hash_integer(request.id.value))) <
            config_.trending_tag;
   }

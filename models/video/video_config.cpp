@@ -45,9 +45,10 @@ void VideoConfig::Listed::describe(Fields& settings) {
 }
 
 void VideoConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload,
-                {"videos", "catalog", "rising", "creators", "creator_exponent", "tags",
-                 "tag_exponent", "tags_per_video", "next_page", "trending_tag"});
+  settings.role(
+      SettingRole::workload,
+      {"videos", "catalog", "rising", "creators", "creator_exponent", "tags", "tag_exponent",
+       "tags_per_video", "next_page", "trending_tag", "trending_from", "trending_until"});
   describe_partition_settings(settings);
   describe_list_settings(settings);
   settings.optional_object(
@@ -99,6 +100,9 @@ void VideoConfig::describe_partition_settings(Fields& settings) {
                    "Share of the queries by tag that ask for the most used tag, or a catalog's "
                    "first. The others ask for a tag of the drawn video.",
                    {0, 1});
+        here.field("trending_from", trending_from,
+                   "When that tag begins to trend; by default at once.");
+        here.field("trending_until", trending_until, "When it ends; by default never.");
       });
   settings.field("tags_per_video", tags_per_video, "Tags per video. An edit replaces the last one.",
                  {2, kMaxTags});

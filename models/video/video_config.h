@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -83,6 +84,8 @@ struct VideoConfig {
   double hot_tag_share{kHotTagShare};
   /// The share of the lists by tag that ask for tag 0, whatever their video.
   double trending_tag{0};
+  std::optional<Duration> trending_from{};
+  std::optional<Duration> trending_until{};
 
   static constexpr std::array<VideosBy, 4> kOrders{VideosBy::video, VideosBy::creator,
                                                    VideosBy::tag, VideosBy::creator_and_tag};

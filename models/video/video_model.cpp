@@ -123,13 +123,17 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
     scales.changes.push_back({.setting = "/video/rising/at",
                               .at = config_.rising.at,
                               .ramp_setting = "/video/rising/over",
-                              .ramp = config_.rising.over});
+                              .ramp = config_.rising.over,
+                              .name = "rising creator"});
   }
   SettingTraits setting_traits() const override {
     return {.mechanism_values = {"global", "async"},
             .terms = {{"/video/top_refresh", "0s", "no top-list cache"},
                       {"/video/view_batch", "0s", "no batching"}},
             .timed_sections = {{"/video/rising", "rising creator"}},
+            .timed_settings = {{"/video/rising", "/video/rising/at"},
+                               {"/video/trending_tag", "/video/trending_from",
+                                "/video/trending_until"}},
             .data_file = "/video/catalog",
             .data_file_overrides = true};
   }

@@ -40,7 +40,7 @@ def option_arguments(options: Mapping[str, Any]) -> list[str]:
         if name == "over" and isinstance(value, Mapping):
             arguments += over_arguments(value)
             continue
-        if name in ("design", "challenge") and is_collection(value):  # names may have commas
+        if name in ("design", "challenge", "at") and is_collection(value):  # names may have commas
             arguments += [f"{option}={item}" for item in value]
             continue
         if isinstance(value, Mapping):

@@ -153,7 +153,8 @@ def run(
     out:          the result file or folder; by default results/NAME-HASH, where HASH identifies the arguments
     progress:     False for none, or a function that receives the completed fraction and a text
     options:      other options of `shardsim run`, such as seed=7, jobs=4, rank_by="p99" or overwrite=True;
-                  `design` and `challenge` select by a name or a list of names
+                  `design` and `challenge` select by a name or a list of names;
+                  `at` takes an event such as "10s: zone outage for 20s", or a list of them
 
     Raises ConfigError or RunError.
     """

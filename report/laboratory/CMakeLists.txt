@@ -42,7 +42,7 @@ target_link_options(laboratory PRIVATE -mexec-model=reactor -L/usr/lib/llvm-22/l
 set(omitted
     "sim/engine/(check|memory|threads)" sim/scenario/machine "sim/plugins/plugin_(placement|process|set)"
     "sim/records/(decompress|input_file|sorted_records|whole_file)"
-    "sim/tools/config/(config_text|find_configs|program_files|schema_cost)"
+    "sim/tools/config/(built_in_problem|config_text|find_configs|program_files|schema_cost)"
     models/feed/edge_list models/table/.* workloads/profiling/.*)
 list(JOIN omitted "|" omitted)
 

@@ -216,7 +216,7 @@ export function problemView(choice, linkErrors, runner) {
     element('h2', {}, 'Run it yourself'),
     note('This page runs the simulator itself, under one seed, and its address has your choices. This command gives the same results:'),
     command.made,
-    note('One challenge does not choose a design. This tests every design in every challenge, recommends one and states its price:'),
+    note('One challenge does not choose a design. This tests every design in every challenge, recommends one and states its trade-offs:'),
     scorecardCommand.made,
     element('details', {}, element('summary', {}, 'Settings in the problem file, before the sliders apply'), definitions),
   );

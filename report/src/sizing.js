@@ -38,14 +38,13 @@ export function sizingTables(section) {
   if (designs.length === 0) return [];
   const all = /** @type {const} */ ([...kinds, 'cores', 'price', 'normal_nodes', 'minimum']);
   const counts = all.filter((name) => name === 'nodes' || designs.some((d) => d[name]));
-  const normal = counts.includes('normal_nodes') ? '; normal: the same without the challenges' : '';
-  const minimum = counts.includes('minimum') ? '; minimum: without headroom or even zones' : '';
+  const titleOf = (/** @type {string} */ name) => ({ normal_nodes: 'no challenges', minimum: 'no headroom' })[name] ?? name;
   return [
     {
       caption: 'Machines',
-      columns: [{ title: 'design' }, ...counts.map((name) => ({ title: name.replace('_nodes', ''), number: true })), { title: 'limited by', long: true }],
+      columns: [{ title: 'design' }, ...counts.map((name) => ({ title: titleOf(name), number: true })), { title: 'limited by', long: true }],
       rows: designs.map((d) => [nameOf(d), ...counts.map((name) => countText(d[name])), limitText(d)]),
-      note: `Nodes: ${designs[0].estimate ? 'estimated, ' : ''}with headroom, in even zones${normal}${minimum}.`,
+      note: `Nodes: ${designs[0].estimate ? 'estimated, ' : ''}with headroom, in even zones.`,
     },
   ];
 }
@@ -86,7 +85,7 @@ export function sizingFigures(section) {
       title: 'Machines needed with headroom',
       note: designs[0].estimate
         ? 'The sizes are estimates.'
-        : 'The line across a bar is the minimum: the fewest nodes that hold, without headroom or even zones.',
+        : 'The line across a bar marks the fewest nodes that hold, without headroom or even zones.',
       isOverview: true,
       rows: designs,
       draw: (/** @type {View} */ view) => (view.maxHeight ? drawForPaper : drawStacked)(designs, view),

@@ -343,7 +343,7 @@ function spec(section, points, view) {
   const events = atClock([...challengeEvents(points), ...eventsOf(points)], size);
   const windows = challenges.map((c) => ({ start: c.window_start_s / size, until: c.window_end_s / size }));
   const panels = [
-    { field: 'completed_per_s', title: 'throughput (ops/s)', height: 110 },
+    { field: 'completed_per_s', title: 'successes (1/s)', height: 110 },
     ...(latencies.length
       ? [{ field: 'p99', title: `p99 latency (${unit})`, height: 130, ...latency }]
       : []),

@@ -41,7 +41,7 @@ test('an estimate is called one, and has no minimum', () => {
   shardsim('capacity', resolve('../../tests/tools/report/challenges.json'), '--fewest-nodes', '--quick', '--challenge', 'normal', '--out', 'quick.json');
   shardsim('report', 'quick.json', '--format', 'markdown');
   assert.match(read('report.md'), /Nodes: estimated/);
-  assert.doesNotMatch(read('report.md'), /\| minimum/);
+  assert.doesNotMatch(read('report.md'), /\| no headroom/);
 });
 
 test('the figure counts caches and routers, and an older result keeps the other figures', () => {

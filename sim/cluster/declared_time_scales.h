@@ -19,6 +19,7 @@ struct TimedChange {
   std::optional<Duration> lasts{};  ///< 0 for a single moment, such as a post; nullopt if endless
   std::string ramp_setting{};       ///< empty if it has no ramp
   Duration ramp{};
+  std::string name{};  ///< in the table of events
 };
 
 /// An arrival rate that follows a cycle, bursts or steps.

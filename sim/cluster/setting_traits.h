@@ -27,6 +27,13 @@ struct SettingTraits {
     std::string_view marker{};  ///< its name on a timeline, if it has the members `at` and `share`
   };
   std::vector<TimedSection> timed_sections{};
+  /// A setting or section that a challenge may set, with the settings of its start and its end.
+  struct TimedSetting {
+    std::string_view setting;
+    std::string_view start;
+    std::string_view end{};  ///< empty if it cannot end
+  };
+  std::vector<TimedSetting> timed_settings{};
   /// The section whose `file` has the system's data; may be empty.
   std::string_view data_file{};
   /// That file also overrides the stated values of the settings that it supplies.

@@ -45,6 +45,9 @@ struct JsonValue {
   static JsonValue of_string(std::string text);
   static JsonValue of_number(std::string text);
   static JsonValue of_bool(bool value);
+  static JsonValue of_array(std::vector<JsonValue> values) {
+    return {.kind = Kind::array, .elements = std::move(values)};
+  }
   static JsonValue of_object() { return {.kind = Kind::object}; }
   /// An empty object with the source location of `other`, so that errors have a line number.
   static JsonValue of_object_at(const JsonValue& other) {

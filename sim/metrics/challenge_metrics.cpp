@@ -123,7 +123,7 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
             "The operation of a rare, expensive request that was placed at the window's start.");
   sink.number("fullest_node_bytes", run.fullest_node_bytes,
               "The most data on any node, now or after a running migration.");
-  sink.called("the most data on any node", "max data");
+  sink.called("the most data on any node", "max storage");
   sink.number("space_utilization", fullest_space_of(run).utilization,
               "The highest share of a node's disk, or of an in-memory database's memory, that its "
               "data takes; null if the space is unlimited.");

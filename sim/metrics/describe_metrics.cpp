@@ -91,34 +91,6 @@ void describe_node_replacement(const ReplacementReport& replacement, MetricSink&
   sink.mark_as_harm({HarmKind::data_loss, "data lost"});
 }
 
-/// The time from `shift` until the end of the last timeline interval whose p99 is more than twice
-/// that before `shift`.
-double p99_recovery_s(const Recorder& recorder, Time shift) {
-  const Timeline& timeline = recorder.timeline();
-  const Duration interval = timeline.interval_duration();
-  const auto first = static_cast<std::size_t>((shift - kStart) / interval);
-  const std::size_t end =
-      std::min(timeline.interval_count(),
-               static_cast<std::size_t>((recorder.run_end_time() - kStart) / interval));
-  const std::optional<Duration> before = timeline.percentile(0, first, 0.99);
-  if (!before || *before == kForever || first >= end) return kUnknown;
-  for (std::size_t row = end; row > first; --row) {
-    if (timeline.percentile(row - 1, row, 0.99).value_or(Duration{0}) <= 2 * *before) continue;
-    if (row == end) return kInfinite;
-    return seconds(kStart + interval * static_cast<std::int64_t>(row) - shift);
-  }
-  return 0;
-}
-
-void describe_recovery(const MetricsInput& input, MetricSink& sink) {
-  const std::optional<Time> shift = input.system.load_shift;
-  sink.number("p99_s", shift ? p99_recovery_s(*input.recorder, *shift) : kUnknown,
-              "Time from the start of the shift until the p99 of every timeline interval is at "
-              "most twice that before; infinite if it is still higher at the end of the run.",
-              kLatency);
-  sink.called("the time until p99 recovers", "p99 recovery", "p99 recovery time");
-}
-
 void describe_network(const NetworkCounters& network_counters, MetricSink& sink) {
   const auto bytes = [](std::int64_t b) { return static_cast<std::uint64_t>(b); };
   sink.integer("messages", network_counters.messages, "Messages sent.");
@@ -234,9 +206,6 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
                    describe_node_replacement(input.system.replacement.value_or(ReplacementReport{}),
                                              sink);
                  });
-  sink.object_if(input.system.load_shift.has_value(), "recovery",
-                 "Recovery from a shift of the load; present only with /video/rising.",
-                 [&] { describe_recovery(input, sink); });
   sink.object("replication", "Consistency, durability and availability.",
               [&] { describe_replication(input, all, sink); });
   sink.object("faults", "Faults in the whole run.", [&] { describe_faults(input, sink); });

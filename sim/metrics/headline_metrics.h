@@ -73,6 +73,9 @@ inline constexpr const char* kDemandIsCapped = "/metrics/demand/is_lower_bound";
 inline constexpr const char* kDemandIsUpperBound = "/metrics/demand/is_upper_bound";
 inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
 inline constexpr const char* kStaleReads = "/metrics/replication/stale_fraction";
+/// Of all events together; absent without events.
+inline constexpr const char* kRecoveryTime = "/metrics/recovery/time_s";
+inline constexpr const char* kWorstEventP99 = "/metrics/recovery/worst_p99_us";
 
 /// The labels of the headline metrics, which are the same in all commands and in reports. A
 /// config may name a metric by its label; the first entry counts.
@@ -95,6 +98,7 @@ inline constexpr auto kHeadlineLabels =
         {kDataMoved, "data moved"},
         {kStaleReads, "stale reads"},
         {kRouterCores, "router cores"},
+        {kRecoveryTime, "recovery"},
     });
 
 /// The JSON pointer of a metric that a user names: by its path, or a headline metric by its label,

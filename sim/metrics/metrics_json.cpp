@@ -9,6 +9,7 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/event_metrics.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/window_metrics.h"
 
@@ -120,6 +121,7 @@ void describe_empty_run(MetricSink& sink) {
   MetricsInput input;
   input.recorder = &recorder;
   describe_metrics(input, sink);
+  describe_events({}, sink);
   describe_window({}, sink);
   describe_challenge({}, sink);
 }
@@ -132,7 +134,12 @@ std::string metrics_json(const MetricsInput& input) {
   return sink.take();
 }
 
-std::string metrics_schema() { return metrics_schema(&describe_empty_run); }
+std::string metrics_schema() {
+  Json schema = Json::parse(metrics_schema(&describe_empty_run));
+  // Results of earlier models lack this list.
+  std::erase(schema["required"].get_ref<Json::array_t&>(), Json("events"));
+  return json_text(schema, 2);
+}
 
 std::string metrics_schema(const std::function<void(MetricSink&)>& describe) {
   JsonSchemaSink sink;

@@ -14,6 +14,7 @@ class BacklogSink final : public MetricSink {
  public:
   std::vector<Backlog> backlogs;
   std::map<std::string, double> losses;
+  std::span<Backlog> updated;  ///< unless it is empty, it gets the values, and nothing is added
 
   void integer(std::string_view, std::uint64_t value, std::string_view) override {
     last_ = {"", static_cast<double>(value), false};
@@ -22,10 +23,13 @@ class BacklogSink final : public MetricSink {
     last_ = {"", value, name.ends_with("_s")};
   }
   void mark_as_background_work(Background kind, std::string_view label) override {
-    if (kind == Background::backlog || last_.in_seconds) backlogs.emplace_back(last_).label = label;
+    if (kind != Background::backlog && !last_.in_seconds) return;
+    if (updated.empty()) backlogs.emplace_back(last_).label = label;
+    for (Backlog& backlog : updated)
+      backlog.value = backlog.label == label ? last_.value : backlog.value;
   }
   void mark_as_harm(const HarmDeclaration& harm) override {
-    if (harm.kind == HarmKind::data_loss) losses[harm.label] = last_.value;
+    if (harm.kind == HarmKind::data_loss && updated.empty()) losses[harm.label] = last_.value;
   }
   void text(std::string_view, std::string_view, std::string_view) override {}
   void flag(std::string_view, bool, std::string_view) override {}
@@ -48,6 +52,13 @@ std::vector<Backlog> backlogs_of(const System& system) {
   BacklogSink sink;
   system.describe_metrics(sink);
   return std::move(sink.backlogs);
+}
+
+void update_backlogs(const System& system, std::span<Backlog> backlogs) {
+  if (backlogs.empty()) return;
+  BacklogSink sink;
+  sink.updated = backlogs;
+  system.describe_metrics(sink);
 }
 
 std::map<std::string, double> data_losses_of(const System& system) {

@@ -30,6 +30,8 @@ Parsed<MeasuredBound> read_challenge_bound(const std::string& text, const Scenar
   if (metric == kDemandImbalance) metric = kImbalance;
   if (is_demand_metric(metric))
     return error("a challenge bounds demand by its headroom; set /headroom");
+  if (metric == kRecoveryTime)
+    return error("a challenge allows its \"adapt\" for that; --at measures a recovery");
   if (metric == kMaxThroughput)
     return error("a challenge does not measure max throughput; use shardsim capacity");
   const auto name = std::ranges::find_if(declared, [&](const MetricName& m) {
@@ -78,6 +80,25 @@ std::vector<MeasuredBound> read_challenge_bounds(const Scenario& scenario,
     } else {
       errors.push_back({.setting = "/challenge/slo", .what = read.wrong.what});
     }
+  }
+  return bounds;
+}
+
+std::vector<MeasuredBound> read_request_bounds(const Scenario& scenario) {
+  std::vector<std::string> texts = scenario.challenge.slo;
+  texts.append_range(scenario.recovery.slo);
+  std::vector<MeasuredBound> bounds;
+  if (texts.empty()) return bounds;
+  const std::vector<MetricName> declared = metric_names(scenario.system());
+  for (const std::string& text : texts) {
+    const std::optional<MeasuredBound> bound = read_challenge_bound(text, scenario, declared).value;
+    if (!bound || !bound->is_upper) continue;
+    const std::string_view operation = operation_of_bounded_metric(bound->metric);
+    const std::string group =
+        operation.empty() ? "/metrics/requests" : fmt::format("/metrics/ops/{}", operation);
+    if (bound->metric == kChallengeErrors || bound->metric == group + "/error_fraction" ||
+        bound->metric.starts_with(group + "/latency_us/p"))
+      bounds.push_back(*bound);
   }
   return bounds;
 }

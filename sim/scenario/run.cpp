@@ -28,7 +28,9 @@
 #include "sim/metrics/peak_utilization.h"
 #include "sim/metrics/recorder.h"
 #include "sim/metrics/run_metrics.h"
+#include "sim/scenario/demand.h"
 #include "sim/scenario/demand_meter.h"
+#include "sim/scenario/event_watch.h"
 #include "sim/scenario/excess_demand.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/rare_requests.h"
@@ -84,7 +86,9 @@ class ScenarioRun {
              scenario.has_static_cluster() && options.observer == nullptr,
              [&scenario] { return build_scenario_workload(scenario); }})),
         tee_(recorder_, options.observer),
-        watch_(watch_window(scenario, measured_log(), options)),
+        events_(
+            EventWatch::of_run(scenario, {cluster_, cluster_.waits(), *system_, measured_log()})),
+        watch_(watch_window(scenario, events_ ? events_->request_log() : measured_log(), options)),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,
                     .faults = scenario.faults,
@@ -154,6 +158,7 @@ class ScenarioRun {
   }
 
   const ServedDemand& served() const { return served_; }
+  const MeasuredEvents& measured_events() const { return measured_events_; }
 
   /// The largest relative sampling error; 0 if the run is not sampled.
   double max_sampling_error() const { return sampler_ ? sampler_->max_relative_error() : 0; }
@@ -171,7 +176,7 @@ class ScenarioRun {
   void simulate_until_end() {
     while (simulation_.now() < end_) {
       simulate_next_slice(end_);
-      if (watch_->ends_window()) end_ = simulation_.now();
+      if (watch_->ends_window() || (events_ && events_->ends_run())) end_ = simulation_.now();
     }
   }
 
@@ -180,7 +185,12 @@ class ScenarioRun {
     const Duration slice = std::max(scenario_.duration / options_.progress_calls, Duration{1});
     // The queues of a sampled run are empty between its samples.
     const Time look = sampler_ ? kNever : std::min(latest, kStart + watch_->next_look());
-    simulation_.run_until(std::min({latest, look, simulation_.now() + slice}));
+    const Duration event_look = events_ ? events_->next_look() : Duration::max();
+    const Time now = simulation_.now();
+    simulation_.run_until(std::min(
+        {latest, look, now + std::clamp(event_look - (now - kStart), Duration{0}, slice)}));
+    if (simulation_.now() - kStart >= event_look)
+      events_->observe(simulation_.now() - kStart, all_cache_reads());
     RunProgress state = progress();
     if (simulation_.now() == look) watch_->observe(state);
     if (watch_->stops_load()) clients_.stop_open_loop();
@@ -250,7 +260,13 @@ class ScenarioRun {
     return counters_;
   }
 
+  CacheReads all_cache_reads() {
+    const CacheReads& recent = cluster_.unrecorded_cache_reads();
+    return {recorded_cache_reads_.reads + recent.reads, recorded_cache_reads_.hits + recent.hits};
+  }
+
   void record_moved_data_and_cache_reads() {
+    recorded_cache_reads_ = all_cache_reads();
     const Bytes moved = cluster_.moved_data() - std::exchange(moved_before_, cluster_.moved_data());
     if (moved > Bytes{0}) recorder_.record_moved_data(moved);
     if (CacheReads& reads = cluster_.unrecorded_cache_reads(); reads.reads > 0)
@@ -359,6 +375,12 @@ class ScenarioRun {
     if (options_.tables) result.tables = metric_tables(input);
     watch_->close_window(*system_, input.system, metrics);
     while (watch_->needs_extra_time()) simulate_next_slice(kNever);
+    if (events_)
+      measured_events_ =
+          events_->measured(simulation_.now() - kStart, sampler_ ? workload_ : nullptr);
+    if (const std::optional<Time> shift = input.system.load_shift)
+      measured_events_.shift_p99_s = p99_recovery_s(recorder_, *shift);
+    describe_events(measured_events_.metrics(), metrics);
     watch_->report(metrics, served_);
     result.metrics = metrics.take();
     if (simulation_.now() > end_) add_followed_requests_to_timeline(result);
@@ -429,6 +451,7 @@ class ScenarioRun {
   std::vector<NodeCounters> counters_;
   ClientCounters clients_before_{};
   Bytes moved_before_{};  ///< Cluster::moved_data() at the last poll
+  CacheReads recorded_cache_reads_{};
   Simulation simulation_;
   Cluster cluster_;
   Workload* workload_;                  ///< owned by requests_
@@ -437,6 +460,8 @@ class ScenarioRun {
   PeakUtilization peak_{recorder_};
   std::unique_ptr<System> system_;
   TeeRequestLog tee_;
+  std::unique_ptr<EventWatch> events_;  ///< null without events
+  MeasuredEvents measured_events_;
   std::unique_ptr<WindowWatch> watch_;
   Incidents incidents_;
   Autoscaler autoscaler_;
@@ -451,7 +476,7 @@ class ScenarioRun {
 namespace {
 
 void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand served,
-                   const RunOptions& options) {
+                   MeasuredEvents events, const RunOptions& options) {
   FinishedRun run{static_cast<double>(result.events), static_cast<double>(result.requests),
                   !result.sampling.empty(), served.is_throttled, served.window_s};
   if (options.progress) {
@@ -460,6 +485,15 @@ void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand ser
                         .duration = scenario.duration,
                         .requests = result.requests});
     };
+  }
+  // A challenge has one demand, that of its window, and a search needs no other.
+  if (events.has_capped_demand() && options.measures_excess_demand &&
+      options.early_failure == nullptr && served.is_open_loop && !run.is_sampled &&
+      !scenario.cluster.autoscaling.on && !scenario.challenge.on) {
+    events.measure_excess_demand(
+        scenario, 2 * run.events + max_events_for_queues(scenario.cluster.nodes), run.poll);
+    replace_metrics(result.metrics, "/metrics/events", "checks",
+                    [&](MetricSink& sink) { describe_events(events.metrics(), sink); });
   }
   add_demand_to_result(scenario, std::move(served), options.measures_excess_demand ? &run : nullptr,
                        result);
@@ -600,6 +634,7 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       auto run = std::make_unique<ScenarioRun>(scenario, pass_options, std::move(workload), plan);
       RunResult result = run->execute();
       ServedDemand served = run->served();
+      MeasuredEvents measured_events = run->measured_events();
       const double sampling_error = run->max_sampling_error();
       run.reset();  // an overloaded run holds much memory
       const auto pass_events = static_cast<double>(result.events);
@@ -614,7 +649,7 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
               ? sample_count_for_rerun(plan, sampling_error, left / pass_events)
               : 0;
       if (more == 0) {
-        add_demand_to(result, scenario, std::move(served), options);
+        add_demand_to(result, scenario, std::move(served), std::move(measured_events), options);
         return result;
       }
       workload = build_scenario_workload(scenario);

@@ -48,7 +48,8 @@ void Scenario::declare_section_roles(Fields& f) {
   f.role(SettingRole::design, {"system", "product", "store", "clients"});
   f.role(SettingRole::workload, {"workload", "duration", "warmup", "seed", "lab"});
   f.role(SettingRole::fault, {"events", "faults", "challenge", "challenges", "strengths"});
-  f.role(SettingRole::output, {"name", "question", "accept", "detail", "sample_above", "metrics"});
+  f.role(SettingRole::output,
+         {"name", "question", "accept", "detail", "sample_above", "metrics", "recovery"});
 }
 
 void Scenario::describe(Fields& f) {
@@ -277,6 +278,11 @@ void Scenario::describe_system(Fields& f) {
     listed->resolve_domain_names(events, cluster.topology, f);
   }
   f.field("faults", faults, "Random faults, which recur independently for each unit.");
+  f.only_where(recovery.on || f.sets("recovery"), "challenge", [this](Fields& here) {
+    here.optional_object("recovery", recovery.on,
+                         "How the recovery from events is judged; /timeline and the SLO set it.",
+                         [this](Fields& inner) { inner.add(recovery); });
+  });
   if (warmup >= duration) {
     f.objection("warmup", "the warm-up must end before the run does (/duration)");
   }

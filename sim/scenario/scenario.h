@@ -14,6 +14,7 @@
 #include "sim/config/setting_roles.h"
 #include "sim/engine/rate_steps.h"
 #include "sim/scenario/challenge_config.h"
+#include "sim/scenario/recovery_config.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {
@@ -74,6 +75,7 @@ class Scenario {
   /// No setting: a trial's full rate and when it begins; see System::fill_caches_at().
   std::optional<RateStep> fills_caches{};
   ChallengeConfig challenge{};
+  RecoveryConfig recovery{};
   /// With the default `detail`, a lower threshold for sampling, which never makes a run fail.
   std::optional<std::uint32_t> sample_above{};
 

@@ -14,6 +14,7 @@
 
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/output/ranking_summary.h"
 #include "sim/tools/results/metric_labels.h"
 #include "sim/tools/results/ranking.h"
 #include "tests/cli/built_in.h"
@@ -182,11 +183,11 @@ TEST(Recommendation, PicksDesignWithHighestMaxThroughput) {
             "Trade-off: a has lower p99 (1.00ms against 5.00ms)");
 }
 
-TEST(Recommendation, NamesDesignByAllItsSettings) {
+TEST(Recommendation, NamesDesignByWhatDistinguishesIt) {
   const std::vector<RunRecord> runs =
       runs_of({{{100, 101, 102}}, {{200, 201, 202}}}, {{"/nodes", "4"}});
   const std::string best = summarize_ranking(rank_designs(runs, {})).lines.at(0);
-  EXPECT_TRUE(best.starts_with("Best by max throughput: b, nodes 4 (201 ops/s), ")) << best;
+  EXPECT_TRUE(best.starts_with("Best by max throughput: b (201 ops/s), ")) << best;
 }
 
 TEST(Recommendation, BreaksTieByP99AmongTiedDesignsOnly) {

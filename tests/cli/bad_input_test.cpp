@@ -62,7 +62,7 @@ const BadConfig kBadConfigs[] = {
     {"unknown key deep", R"x({"cluster": {"node": {"server": 4}}})x",
      {R"x(c.json:1: /cluster/node/server: there is no such setting; did you mean "servers"?)x"}},
     {"unknown key far from any", R"x({"zebra": 1})x",
-     {R"x(c.json:1: /zebra: there is no such setting; there are sweep, replications, source, answer, objective, rank_by, matters, show, expect, extends, designs, design, challenges, strengths, headroom, select, origins, name, question, accept, system, seed, duration, warmup, challenge, detail, sample_above, product, cluster, time_series, feed, video, analytics, orders, table, store, workload, clients, metrics, events, faults, lab)x"}},
+     {R"x(c.json:1: /zebra: there is no such setting; there are sweep, replications, source, answer, objective, rank_by, matters, show, expect, extends, designs, design, challenges, strengths, timeline, headroom, select, origins, name, question, accept, system, seed, duration, warmup, challenge, detail, sample_above, product, cluster, time_series, feed, video, analytics, orders, table, store, workload, clients, metrics, events, faults, lab)x"}},
     {"text for a number", R"x({"seed": "one"})x",
      {R"x(c.json:1: /seed: "one" is not a whole number such as 1000, "10k" or "1G"; at least 0)x"}},
     {"number for text", R"x({"name": 3})x",

@@ -8,6 +8,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
+#include "sim/tools/output/ranking_summary.h"
 #include "sim/tools/results/metric_text.h"
 #include "sim/tools/results/ranking.h"
 #include "sim/tools/results/verdicts.h"
@@ -222,8 +223,8 @@ TEST(Answer, SummaryListsErrorRateOfBestDesignToo) {
   };
   const std::vector<RunRecord> runs{run("1", 0.01), run("2", 0.2)};
   EXPECT_EQ(summarize_ranking(rank_designs(runs, {})).lines,
-            (std::vector<std::string>{"Errors: ring, read_quorum 1 (1.00%)",
-                                      "More errors, so ranked last: ring, read_quorum 2 (20.0%)"}));
+            (std::vector<std::string>{"Errors: R=1 (1.00%)",
+                                      "More errors, so ranked last: R=2 (20.0%)"}));
 }
 
 TEST(Expect, AcceptsErrorRateBoundsInPercent) {

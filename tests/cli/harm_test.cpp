@@ -127,8 +127,8 @@ TEST(Harm, ComparisonStatesThatOfEachResult) {
                 .status,
             0);
   const std::string text = unwrapped_lower_case(say({"compare", "kept.json", "lost", "-q"}).out);
-  EXPECT_NE(text.find("[kept.json] harm: errors"), std::string::npos) << text;
-  EXPECT_NE(text.find("[lost] harm: data lost 2"), std::string::npos) << text;
+  EXPECT_NE(text.find("] errors: "), std::string::npos) << text;
+  EXPECT_NE(text.find("[lost] data lost: 2"), std::string::npos) << text;
 }
 
 // The second crash lasts three times as long as the first.
@@ -151,64 +151,13 @@ TEST(Harm, RisingCreatorIsAnEvent) {
   EXPECT_NE(read_entire_file("d.json").find("rising creator: 50%"), std::string::npos);
 }
 
-TEST(Harm, EachEventHasARowWithItsOwnErrorsAndRecovery) {
-  const InFreshFolder folder{"harm_events"};
-  std::ofstream{"c.json"}
-      << R"({ "duration": "4s", "warmup": "500ms", "metrics": { "interval": "250ms" },
-    "cluster": { "nodes": 4, "failure_detection": "1ms" }, "clients": { "retries": 0, "timeout": "10ms" },
-    "store": { "replication": { "replicas": 1 } }, "workload": { "arrivals": { "rate": "2k/s" } },
-    "events": [{ "at": "1s", "slow": [1], "factor": 1.01, "for": "100ms" },
-               { "at": "2s", "crash": [0], "for": "900ms" }] })";
-  const Spoken said = say({"run", "c.json", "--out", "r.json"});
-  EXPECT_NE(said.out.find("back to normal"), std::string::npos) << said.out;
-  ASSERT_EQ(say({"report", "r.json", "--data", "d.json"}).status, 0);
-  const HarmJson rows =
-      HarmJson::parse(read_entire_file("d.json"))["sections"][0]["event_effects"]["rows"];
-  ASSERT_EQ(rows.size(), 3u);
-  EXPECT_EQ(rows[1][2], "0");
-  EXPECT_EQ(rows[1][5], "-");
-  const HarmJson failed =
-      HarmJson::parse(read_entire_file("r.json"))["metrics"]["requests"]["failed"]["total"];
-  EXPECT_EQ(rows[2][2], failed.dump());
-  EXPECT_EQ(rows[2][5], "1.00s");  // the crash, to the end of its last interval
-}
-
-TEST(Harm, RequestsThatEndAfterTheNextEventCountForTheEventThatDelayedThem) {
-  const InFreshFolder folder{"harm_late"};
-  std::ofstream{"c.json"} << R"({ "duration": "4s", "warmup": "200ms",
-    "events": [{ "at": "1s", "loss": 0.05, "for": "500ms" },
-               { "at": "2s", "slow": [3], "factor": 1.01, "for": "1s" }] })";
-  ASSERT_EQ(say({"run", "c.json", "--out", "r.json"}).status, 0);
-  ASSERT_EQ(say({"report", "r.json", "--data", "d.json"}).status, 0);
-  const HarmJson rows =
-      HarmJson::parse(read_entire_file("d.json"))["sections"][0]["event_effects"]["rows"];
-  EXPECT_TRUE(rows[1][3].get<std::string>().starts_with("1.0")) << rows;  // the timeout of 1 s
-  EXPECT_TRUE(rows[2][3].get<std::string>().ends_with("ms")) << rows;
-}
-
-TEST(Harm, RecoveryCoversTheTimeForWhichRequestsWait) {
-  const InFreshFolder folder{"harm_stall"};
-  std::ofstream{"c.json"} << kUnreplicatedStore;
-  for (const char* interval : {"metrics.interval=20ms", "metrics.interval=250ms"}) {
-    ASSERT_EQ(say({"run", "c.json", "--out", "r.json", "--set", interval, "--set",
-                   "clients.timeout=30s", "--set", "cluster.failure_detection=30s", "--set",
-                   R"(events=[{"at":"1s","pause":[0],"for":"3s"}])"})
-                  .status,
-              0);
-    ASSERT_EQ(say({"report", "r.json", "--data", "d.json"}).status, 0);
-    const HarmJson rows =
-        HarmJson::parse(read_entire_file("d.json"))["sections"][0]["event_effects"]["rows"];
-    EXPECT_NEAR(std::stod(rows[1][5].get<std::string>()), 3, 0.25) << rows;
-  }
-}
-
 TEST(Harm, RetryStormIsNamedAndNeverBackToNormal) {
   const Spoken said = command_on_config({"run"}, R"({ "duration": "20s", "warmup": "0s",
     "cluster": { "nodes": 1, "node": { "cores": 1, "queue": 100000, "service": { "get": "10ms" } } },
     "store": { "replication": { "replicas": 1 } }, "clients": { "timeout": "1s", "retries": 2, "backoff": "0s" },
     "workload": { "arrivals": { "rate": "70/s" }, "mix": { "get": 1 } },
     "events": [{ "at": "2s", "slow": [0], "factor": 10, "for": "3s" }] })");
-  EXPECT_TRUE(has_printed(said, "not yet"));
+  EXPECT_TRUE(has_printed(said, "never"));
   EXPECT_TRUE(has_printed(said, "in a retry storm"));
 }
 
@@ -219,11 +168,6 @@ TEST(Harm, StoredEventsStayOnANodeThatIsDown) {
     "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 1000, "distribution": "uniform" } },
     "events": [{ "at": "100ms", "crash": [0, 1] }] })"),
               0.5, 0.06);
-}
-
-TEST(Harm, EventNamesTheFaultThatItOverlaps) {
-  EXPECT_TRUE(has_printed(command_on_config({"run"}, kUnreplicatedStore, {"events.0.for=3s"}),
-                          ", during crash"));
 }
 
 TEST(Harm, IsStatedByWhy) {

@@ -9,9 +9,7 @@
 #include <utility>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/run_document.h"
-#include "sim/tools/results/event_effects.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 
@@ -37,11 +35,6 @@ struct EventfulRun {
   double errors_caused_in(int second) const {
     return (*this)[fmt::format("/timeline/failed_by_cause/{}", second)];
   }
-  nlohmann::ordered_json event_rows() const {
-    return data_table_json(event_effects_table(result.metrics.json(),
-                                               nlohmann::ordered_json::parse(result.config)))
-        .at("rows");
-  }
   std::string summary() const { return run_summary_text(result, {}); }
 
   Result result;
@@ -56,9 +49,8 @@ TEST(PeakCpu, IsThatOfABurstWhileMaxCpuIsTheMean) {
   EXPECT_EQ(run["/hotspot/peak/from_s"], 1.5);
   EXPECT_EQ(run["/hotspot/peak/interval_s"], 1);
   EXPECT_NE(run.summary().find("peak CPU"), std::string::npos) << run.summary();
-  const auto rows = run.event_rows();
-  ASSERT_EQ(rows.size(), 3u);
-  EXPECT_EQ(rows[2][0], "rate: 200/s");
+  EXPECT_NEAR(run["/events/0/demand_fraction"], 0.8, 0.005);
+  EXPECT_NEAR(run["/events/1/demand_fraction"], 0.1, 0.005);
 }
 
 TEST(PeakCpu, OfSlowJobsHasALongerInterval) {
@@ -116,10 +108,9 @@ TEST(Blame, ATimeoutAtAPausedNodeCountsForTheEarlierLossOfItsQuorum) {
       R"({ "cluster": { "failure_detection": "1h" }, "clients": { "timeout": "1s" },
     "events": [{ "at": "1s", "crash": [1, 2] }, { "at": "2s", "pause": [0] }] })"};
   EXPECT_NEAR(run.errors_caused_in(1), 400, 2);
-  const auto rows = run.event_rows();
-  EXPECT_EQ(rows[1][2], fmt::format("{}", run["/requests/failed/total"]));
-  EXPECT_EQ(rows[1][5], "not yet");
-  EXPECT_EQ(rows[2][2], "0");
+  EXPECT_EQ(run["/events/0/errors"], run["/requests/failed/total"]);
+  EXPECT_EQ(run.result.metrics.json()["recovery"]["time_s"], "Infinity");
+  EXPECT_EQ(run["/events/1/errors"], 0);
   EXPECT_EQ(run["/waits/failed/0/fault/from_s"], 1);
   EXPECT_GT(run["/waits/failed/0/share"], 0.98);
 }

@@ -17,6 +17,7 @@
 #include "sim/engine/random.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/output/data_table.h"
+#include "sim/tools/output/ranking_summary.h"
 #include "sim/tools/results/slo.h"
 #include "sim/tools/search/capacity.h"
 #include "tests/cli/built_in.h"

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/cli/built_in.h"
+#include "tests/cli/config_commands.h"
 
 namespace shardsim {
 namespace {
@@ -115,6 +116,21 @@ TEST_F(SearchWithChallenges, CompareNamesTheChallengeThatNoLongerHolds) {
   const Spoken said = say({"compare", "before", "after", "-q"});
   expect_text(said.out, "[jump, surge] No longer holds: ");
   expect_text(said.out, "Not compared: 3 scorecard cells");
+}
+
+// Chance makes some node's demand in one second of 1,800 requests a few percent too high.
+TEST(EmptyChallenge, LeavesTheTrialsOfASteadyLoadTheSame) {
+  const auto trials = [](const std::vector<std::string>& settings) {
+    const Spoken said = command_on_config({"capacity", "--json", "--rate", "3k"}, R"({
+      "cluster": { "nodes": 2, "topology": { "zones": 1 }, "node": { "cores": 1 } },
+      "store": { "replication": { "replicas": 1 }, "placement": { "strategy": "modulo" } },
+      "workload": { "mix": { "get": 1 }, "keys": { "distribution": "uniform" } } })",
+                                          settings);
+    return nlohmann::json::parse(said.out)["strategies"][0]["trials"];
+  };
+  const nlohmann::json plain = trials({});
+  EXPECT_FALSE(plain.empty());
+  EXPECT_EQ(trials({R"(challenges={"normal": {}})"}), plain);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ inline AllocationsInRun allocations_in_run(const Scenario& scenario, Duration fi
                                            Duration second) {
   RunProgress begun;
   AllocationsInRun counted;
-  RunOptions options;
+  RunOptions options{.measures_excess_demand = false};  // a second run would count as the end
   options.progress = [&](const RunProgress& p) {
     if (p.simulated < first || p.simulated > second) return;
     if (begun.requests == 0) {

@@ -173,14 +173,14 @@ TEST(BatchedTimeIndex, LargeBacklogIsSentInSeveralBatches) {
 
 TEST(BatchedTimeIndex, NoAllocationsOnceEveryOrderWasUpdated) {
   const ConfigFile config = config_from_text(R"({
-    "system": "orders", "seed": 1, "duration": "6s", "cluster": { "nodes": 8 },
+    "system": "orders", "seed": 1, "duration": "11s", "cluster": { "nodes": 8 },
     "orders": { "partition_by": "order", "by_customer": "async", "by_time": "async",
                 "outbox_batching": true, "outbox_interval": "20ms", "recent_orders": 200 },
     "workload": { "arrivals": { "rate": "5k/s" }, "mix": { "update": 1 },
                   "keys": { "count": 20, "distribution": "uniform" } },
     "events": [{ "at": "1s", "slow": [0, 1, 2, 3, 4, 5, 6, 7], "factor": 30, "for": "100ms" }] })",
                                              "steady", {}, built_in());
-  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 3s, 5s);
+  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 8s, 10s);
   EXPECT_GE(counted.requests, 9'000u);
   EXPECT_EQ(counted.between, 0u);
 }

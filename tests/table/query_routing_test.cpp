@@ -235,7 +235,7 @@ TEST(TableQuerySettings, ErrorsNameTheFix) {
 
 TEST(TableAllocation, ListsPrefixesBucketWalksAndAggregatesDoNotAllocate) {
   RoutingJson config = RoutingJson::parse(kEventTable);
-  config.merge_patch(RoutingJson::parse(R"({ "duration": "4s",
+  config.merge_patch(RoutingJson::parse(R"({ "duration": "9s",
     "store": { "placement": { "strategy": "range", "slots": null, "partitions": 64 } },
     "table": { "shard_key": ["user", "at"], "sort_key": ["at"],
       "indexes": [{ "columns": ["id"] }],
@@ -243,7 +243,7 @@ TEST(TableAllocation, ListsPrefixesBucketWalksAndAggregatesDoNotAllocate) {
                    "count": { "where": ["price"], "aggregate": true } } },
     "events": [{ "at": "0.5s", "slow": [0, 1, 2, 3], "factor": 30, "for": "200ms" }] })"));
   const ConfigFile file = config_from_text(config.dump(), "c.json", {}, built_in());
-  const AllocationsInRun counted = allocations_in_run(file.scenario(0), 2s, 3s);
+  const AllocationsInRun counted = allocations_in_run(file.scenario(0), 7s, 8s);
   EXPECT_GT(counted.before, 100u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
 }

@@ -30,10 +30,16 @@ struct SelectionOption {
   const char* name;
   const char* setting;
   const char* help;
+  const char* placeholder{"NAME"};
 };
 constexpr auto kSelectionOptions = std::to_array<SelectionOption>({
     {"--design", kSelectedDesigns, "Only this design, by the name that tables show; repeatable"},
     {"--challenge", kSelectedChallenges, "Only this challenge; repeatable"},
+    {"--at", kTimelineSetting,
+     "An event over time, in place of the challenges: '10s: zone outage for 20s', '40s: join=10%' "
+     "(any challenge or strength that `explain SYSTEM` lists), '5s: crash node 3', '5s: slow node "
+     "3 6x', '5s: rate=3x for 2s' or '5s: rates.get=5x'; repeatable",
+     "'TIME: WHAT'"},
 });
 
 /// Reads --over, such as "/cluster/nodes=10,20", into a setting and its list of values, for the
@@ -93,7 +99,7 @@ void add_selection_options(CLI::App& command, std::vector<std::string>& set) {
       set.push_back(fmt::format("{}={}", setting, compact_json_text(list)));
     };
     command.add_option_function<std::vector<std::string>>(option.name, append, option.help)
-        ->type_name("NAME")
+        ->type_name(option.placeholder)
         ->allow_extra_args(false);
   }
 }

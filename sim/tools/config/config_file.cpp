@@ -174,6 +174,7 @@ RankingCriteria ConfigFile::ranking_criteria() const {
                            .closed_loop = std::ranges::all_of(points, &Point::closed_loop),
                            .baseline = baseline,
                            .roles = Scenario::setting_roles(*registries)};
+  criteria.is_timeline = first->recovery.is_timeline();
   if (!objective.empty()) criteria.objective = read_objective(objective, file, *registries);
   if (first->study() == nullptr && std::ranges::any_of(swept_settings(), is_cluster_size)) {
     for (std::size_t i = 0; i < points.size(); i += replications) {

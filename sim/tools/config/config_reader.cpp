@@ -14,6 +14,7 @@
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
+#include "sim/scenario/timed_events.h"
 #include "sim/tools/config/advisor_hooks.h"
 #include "sim/tools/config/challenge_errors.h"
 #include "sim/tools/config/challenges.h"
@@ -37,6 +38,7 @@
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/strengths.h"
 #include "sim/tools/config/sweep_alternatives.h"
+#include "sim/tools/config/timeline_writer.h"
 #include "sim/tools/config/top_values.h"
 #include "sim/tools/config/unused_settings.h"
 #include "sim/tools/results/declared_traits.h"
@@ -193,6 +195,7 @@ class ConfigReader {
     selects_designs_ = top.select != nullptr && top.select->find("designs") != nullptr;
     slo_ = top.objective;
     challenges_ = point_challenges_.read(top, root);
+    read_timeline_in_place_of_challenges(top, root);
     selector.select_challenges(challenges_);
     if (auto stored = take_stored_challenge(root); stored && challenges_.empty())
       challenges_.push_back(std::move(*stored));
@@ -218,6 +221,47 @@ class ConfigReader {
     config_.swept = top.sweep || top.challenges || compares_designs_ || config_.replications > 1;
     selector.select_named_designs(sweep.combinations);
     return std::move(sweep.combinations);
+  }
+
+  void read_timeline_in_place_of_challenges(TopSettings& top, JsonValue& root) {
+    timeline_ = read_timeline(top.timeline, root, challenges_, known_, registries_, errors_);
+    if (timeline_.empty()) return;
+    timeline_challenges_ =
+        challenges_for_timeline(std::exchange(challenges_, {}), root, known_, registries_);
+    selects_points_ |= std::exchange(top.challenges, nullptr) != nullptr;
+    take_setting_from_config(root, "/challenge");
+  }
+
+  /// The result keeps the timeline among its given settings, to be written again after a change.
+  void add_point_with_timeline(Point point, StatedSettings given, const SweepValues& swept) {
+    JsonValue strengths = *point_challenges_.written().find("strengths");
+    for (const auto& [setting, value] : swept) {
+      if (is_within(setting, kStrengthsSetting))
+        set_value(strengths, setting.substr(kStrengthsSetting.size()), value);
+    }
+    write_timeline(point.config, timeline_, timeline_challenges_, strengths, config_, errors_);
+    JsonValue texts{.kind = JsonValue::Kind::array};
+    for (const TimelineEntry& entry : timeline_)
+      texts.elements.push_back(JsonValue::of_string(entry.text.text));
+    set_value(given.config, kTimelineSetting, std::move(texts));
+    if (const JsonValue* challenges = point_challenges_.written().find("challenges")) {
+      set_value(given.config, "/challenges", *challenges);
+      set_value(given.config, kStrengthsSetting, std::move(strengths));
+    }
+    add_point(std::move(point), given_settings_json(given.config, swept), given.overridden);
+  }
+
+  /// The core judges the recovery from events, so a run that has any needs the SLO.
+  void add_slo_for_recovery(JsonValue& config, Scenario& scenario) const {
+    if (slo_ == nullptr || slo_->is_null() || scenario.challenge.on ||
+        scenario.study() != nullptr || timed_events_of(scenario).empty())
+      return;
+    JsonValue bounds{.kind = JsonValue::Kind::array};
+    for (const std::string& text : config_.objective)
+      bounds.elements.push_back(JsonValue::of_string(text));
+    set_value(config, "/recovery/slo", std::move(bounds));
+    scenario.recovery.on = true;
+    scenario.recovery.slo = config_.objective;
   }
 
   void read_columns(const JsonValue* columns) {
@@ -378,6 +422,8 @@ class ConfigReader {
     // A plan counts as given, so that a change of the result does not start another search.
     if (const JsonValue* plan = value_at(plain.config, kPlanSetting))
       set_value(given.config, kPlanSetting, *plan);
+    if (!timeline_.empty())
+      return add_point_with_timeline(std::move(plain), std::move(given), swept);
     const std::vector<NamedChallenge> challenges =
         point_challenges_.of_point(plain, swept, challenges_);
     if (challenges.empty())
@@ -428,6 +474,7 @@ class ConfigReader {
       fit_.note_kind_of_challenge(point);
       fit_.allow_for_failover(point, reading);
       fit_.place_window_of(point, reading);
+      add_slo_for_recovery(config, scenario);
     }
     suggest_plugin_options(report.errors, config, registries_, is_stored());
     errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());
@@ -467,7 +514,8 @@ class ConfigReader {
       const JsonValue* name = merged_.config.find("name");
       config_.name = name == nullptr ? scenario.name : name->text;
       if (!may_be_outdated_question(scenario.question)) config_.question = scenario.question;
-      if (scenario.challenge.on) config_.replications_given = true;
+      if (scenario.challenge.on || scenario.recovery.is_timeline())
+        config_.replications_given = true;
       config_.first = std::make_shared<Scenario>(std::move(scenario));
     }
   }
@@ -620,6 +668,8 @@ class ConfigReader {
   bool selects_points_{};             ///< some designs or challenges of the config may not run
   std::set<std::string> unrecorded_;  ///< see DesignedSweep
   std::vector<NamedChallenge> challenges_;
+  std::vector<TimelineEntry> timeline_;
+  std::vector<NamedChallenge> timeline_challenges_;  ///< those that it may name
   PointChallenges point_challenges_{config_, known_, errors_};
   ProblemFit fit_{config_, challenges_};
   bool selects_designs_{};

@@ -135,10 +135,9 @@ std::vector<NamedChallenge> PointChallenges::read_written(const JsonValue& writt
   return all;
 }
 
-/// 1 if the config is invalid, which its reader reports.
-double PointChallenges::write_share_of(const Point& point) const {
+double write_share_of(const Point& point, const ConfigFile& config) {
   const auto [scenario, report] =
-      read_scenario(point.config, config_.file, config_.folder, *config_.registries);
+      read_scenario(point.config, config.file, config.folder, *config.registries);
   if (!report.errors.empty() || scenario.study() != nullptr ||
       !scenario.validation_errors().empty())
     return 1;
@@ -184,7 +183,7 @@ std::vector<NamedChallenge> PointChallenges::of_point(const Point& plain, const 
     const double normal_rate =
         is_at_peak ? varying->peak.per_second : constant_rate_in(read.report);
     const NormalLoad load{plain.config, rate_in_challenge(challenge, normal_rate),
-                          [&] { return write_share_of(plain); }};
+                          [&] { return write_share_of(plain, config_); }};
     ChallengeStrength strength =
         apply_strength(challenge, *written.find("strengths"), load, errors_);
     if (!strength.name.empty() && !has_usable_name(challenge.strength, known_)) {

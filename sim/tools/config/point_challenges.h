@@ -22,16 +22,20 @@ class PointChallenges {
   /// the strengths to the config's notes. A rate that varies is held at its peak.
   std::vector<NamedChallenge> of_point(const Point& plain, const SweepValues& swept,
                                        std::vector<NamedChallenge> selected);
+  /// `challenges` and `strengths` as the config has them.
+  const JsonValue& written() const { return written_; }
 
  private:
   std::vector<NamedChallenge> read_written(const JsonValue& written, const JsonValue& root) const;
-  double write_share_of(const Point& point) const;
 
   ConfigFile& config_;
   const KnownSettings& known_;
   ConfigErrors errors_;
   JsonValue written_{JsonValue::of_object()};  ///< `challenges` and `strengths`
 };
+
+/// The share of the requests that write; 1 if the config is invalid, which its reader reports.
+double write_share_of(const Point& point, const ConfigFile& config);
 
 /// A copy of a point's values with the name of its challenge, if that has one.
 Selection with_challenge_name(Selection values, const std::string& name);

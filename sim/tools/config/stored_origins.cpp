@@ -14,22 +14,20 @@ namespace shardsim {
 
 namespace {
 
-JsonValue json_list_of(std::vector<JsonValue> elements) {
-  return {.kind = JsonValue::Kind::array, .elements = std::move(elements)};
-}
-
 /// Appends a group of pointers. The rate follows alone, since it scales the rates beside it.
 void append_precedence_group(std::vector<JsonValue> pointers, std::vector<JsonValue>& groups) {
   const bool has_rate =
       std::erase_if(pointers, [](const JsonValue& p) { return p.text == kRateTarget; }) > 0;
-  if (!pointers.empty()) groups.push_back(json_list_of(std::move(pointers)));
-  if (has_rate) groups.push_back(json_list_of({JsonValue::of_string(kRateTarget)}));
+  if (!pointers.empty()) groups.push_back(JsonValue::of_array(std::move(pointers)));
+  if (has_rate) groups.push_back(JsonValue::of_array({JsonValue::of_string(kRateTarget)}));
 }
 
 JsonValue origins_object(std::vector<JsonValue> assumed, std::vector<JsonValue> groups) {
   JsonValue origins = JsonValue::of_object();
-  if (!assumed.empty()) origins.members.emplace_back("assumed", json_list_of(std::move(assumed)));
-  if (!groups.empty()) origins.members.emplace_back("precedence", json_list_of(std::move(groups)));
+  if (!assumed.empty())
+    origins.members.emplace_back("assumed", JsonValue::of_array(std::move(assumed)));
+  if (!groups.empty())
+    origins.members.emplace_back("precedence", JsonValue::of_array(std::move(groups)));
   return origins;
 }
 

@@ -104,7 +104,8 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
     decision.designs =
         designs_table(ranking, names, decision.metrics, options.seeds, options.verbose);
   }
-  const bool has_conditions = !decision.conditions.rows.empty();
+  const bool has_conditions =
+      !decision.conditions.rows.empty() && !ranking.criteria.recommends_by_recovery();
   const RankingFinding finding = finding_of(ranking, names, label);
   decision.finding = finding.sentence;
   if (finding.conditions > 1) decision.verdicts.push_back(finding.verdict + ".");
@@ -127,7 +128,8 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
     decision.caveats.push_back(move_times_note(ranking, false));
   if (!options.without_tables)
     decision.scaling = scaling_table(ranking, scaling_of(ranking, names));
-  decision.reason = reason_of_finding(ranking, names, finding, options);
+  if (!ranking.criteria.recommends_by_recovery())
+    decision.reason = reason_of_finding(ranking, names, finding, options);
   if (!decision.queries.rows.empty())
     add_fan_out_trade_off(decision,
                           fan_out_trade_off(ranking, ranking.groups[0], names, options.writes));

@@ -80,7 +80,7 @@ std::vector<MeasurementRow> design_measurements(const Ranking& ranking, const Sc
   add("p99", kP99, normal);
   add("imbalance", kImbalance, normal);
   add("mean CPU", kMeanCpu, normal);
-  add("max data", kFullestNodeBytes, card.challenges.size());
+  add("max storage", kFullestNodeBytes, card.challenges.size());
   add("join moves", kJoinMovedShare, card.challenges.size());
   for (const TimedMove& move : kTimedMoves)
     add(fmt::format("{} time", move.name), move.time, card.challenges.size());

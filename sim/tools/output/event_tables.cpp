@@ -1,48 +1,160 @@
 #include "sim/tools/output/event_tables.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cmath>
-#include <nlohmann/json.hpp>
-#include <string>
+#include <functional>
+#include <utility>
+#include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/tools/results/event_effects.h"
+#include "sim/tools/results/demand_text.h"
 #include "sim/tools/results/metric_text.h"
-#include "sim/tools/results/metric_values.h"
 
 namespace shardsim {
 
-DataTable event_effects_table(const nlohmann::ordered_json& metrics,
-                              const nlohmann::ordered_json& config) {
-  const EventEffects effects = event_effects(metrics, config);
-  if (effects.events.empty()) return {};
+namespace {
+
+struct EventRow {
+  std::string design{};
+  EventMetrics event{};
+  bool is_before{};
+};
+
+std::string event_time_text(double s) { return s > 0 ? format_duration(s) : "0s"; }
+
+std::pair<double, double> severity_of_event(const EventMetrics& event) {
+  return {std::fmax(event.recovery_s, 0), std::fmax(event.worst_p99_us, 0)};
+}
+
+/// Each event under the seed in which it is worst.
+RunEvents worst_events_over_seeds(const PointRuns& design) {
+  RunEvents worst;
+  for (const RunRecord* run : design.runs) {
+    const RunEvents* own = run->metrics.events();
+    if (own == nullptr) continue;
+    if (worst.events.empty()) worst = *own;
+    for (std::size_t i = 0; i < std::min(worst.events.size(), own->events.size()); ++i)
+      worst.events[i] = std::ranges::max(worst.events[i], own->events[i], {}, severity_of_event);
+  }
+  return worst;
+}
+
+std::vector<EventRow> rows_of_events(const RunEvents& run, const std::string& design) {
+  std::vector<EventRow> rows;
+  if (run.before) rows.push_back({design, *run.before, true});
+  for (const EventMetrics& event : run.events) rows.push_back({design, event});
+  return rows;
+}
+
+std::string title_of_event(const EventRow& row) {
+  return row.is_before ? "before" : event_time_text(row.event.at_s) + ": " + row.event.name;
+}
+
+/// Designs are listed below their event. Columns that no row has a value for are left out.
+DataTable table_of_event_rows(const std::vector<EventRow>& rows) {
   DataTable table{{{"event"}}};
-  for (const char* title : {"from", "errors", "worst p99", "max CPU"})
-    table.columns.push_back({title, Align::right});
-  table.columns.push_back({"back to normal"});
-  const auto add_row = [&](const EventEffect& e, const std::string& name, const std::string& from,
-                           const std::string& recovery) {
-    table.rows.push_back({name, from, readable_count(e.errors), format_value(kP99, e.worst_p99_us),
-                          format_percent(e.max_cpu), recovery});
+  std::vector<std::size_t> places;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const bool has_design = !rows[i].design.empty();
+    if (!has_design || i == 0 || title_of_event(rows[i]) != title_of_event(rows[i - 1]))
+      table.rows.emplace_back(1, title_of_event(rows[i]));
+    if (has_design) table.rows.emplace_back(1, "  " + rows[i].design);
+    places.push_back(table.rows.size() - 1);
+  }
+  const auto add = [&](const char* title, Align align,
+                       const std::function<std::string(const EventRow&)>& text_of_row) {
+    if (std::ranges::all_of(rows, &std::string::empty, text_of_row)) return;
+    table.columns.push_back({title, align});
+    for (std::vector<TableCell>& cells : table.rows) cells.emplace_back("");
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      table.rows[places[i]].back() = text_of_row(rows[i]).empty() ? "-" : text_of_row(rows[i]);
   };
-  if (effects.before) add_row(*effects.before, "before the events", "-", "-");
-  for (const EventEffect& e : effects.events) {
-    add_row(e, e.name, e.at_s > 0 ? format_duration(e.at_s) : "0s",
-            !e.has_recovered           ? "not yet"
-            : std::isnan(e.recovery_s) ? "no baseline"
-            : e.recovery_s == 0        ? "-"
-                                       : format_duration(e.recovery_s));
+  add("recovery", Align::right,
+      [](const EventRow& r) { return r.is_before ? "" : recovery_text(r.event); });
+  add("errors", Align::right, [](const EventRow& r) { return readable_count(r.event.errors); });
+  add("worst p99", Align::right, [](const EventRow& r) {
+    return std::isnan(r.event.worst_p99_us) ? ""
+                                            : fmt::format("{} {}", r.event.worst_operation,
+                                                          format_value(kP99, r.event.worst_p99_us));
+  });
+  add("demand", Align::right, [](const EventRow& r) {
+    return std::isnan(r.event.demand)
+               ? ""
+               : demand_text(r.event.demand,
+                             r.event.is_demand_capped ? DemandBound::lower : DemandBound::none);
+  });
+  add("min hits", Align::right, [](const EventRow& r) {
+    return std::isnan(r.event.min_hit_ratio) ? "" : format_percent(r.event.min_hit_ratio);
+  });
+  add("peak backlog", Align::left, [](const EventRow& r) {
+    const EventMetrics& e = r.event;
+    return e.backlog.empty() ? ""
+                             : e.backlog + " " +
+                                   (e.is_backlog_in_seconds ? format_duration(e.peak_backlog)
+                                                            : readable_count(e.peak_backlog));
+  });
+  add("later miss at", Align::right, [](const EventRow& r) {
+    return std::isnan(r.event.later_miss_s) ? "" : event_time_text(r.event.later_miss_s);
+  });
+  return table;
+}
+
+DataTable table_of_recoveries(const std::vector<EventRow>& rows) {
+  DataTable table{{{"time to recover"}}};
+  std::vector<std::string> designs;
+  for (const EventRow& row : rows) {
+    if (row.is_before) continue;
+    const std::string title = title_of_event(row);
+    const auto column = static_cast<std::size_t>(
+        std::ranges::find(table.columns, title, &TableColumn::title) - table.columns.begin());
+    if (column == table.columns.size()) table.columns.push_back({title, Align::right});
+    const auto design =
+        static_cast<std::size_t>(std::ranges::find(designs, row.design) - designs.begin());
+    if (design == designs.size()) table.rows.emplace_back(1, designs.emplace_back(row.design));
+    table.rows[design].resize(std::max(table.rows[design].size(), column + 1), TableCell{"-"});
+    table.rows[design][column] = recovery_text(row.event);
   }
   return table;
 }
 
-DataTable most_affected_operations_table(const nlohmann::ordered_json& metrics,
-                                         const nlohmann::ordered_json& config) {
-  DataTable table{
-      {{"event"}, {"worst operation"}, {"p99 before", Align::right}, {"during", Align::right}}};
-  for (const AffectedOperation& a : most_affected_operations(metrics, config))
-    table.rows.push_back({a.event, a.operation, format_value(kP99, a.p99_before_us),
-                          format_value(kP99, a.p99_during_us)});
-  return table;
+}  // namespace
+
+std::string recovery_text(const EventMetrics& event) {
+  return std::isinf(event.recovery_s)   ? "never"
+         : std::isnan(event.recovery_s) ? "unknown"
+                                        : event_time_text(event.recovery_s);
+}
+
+const EventMetrics* worst_event_of(const PointRuns& design) {
+  const EventMetrics* worst = nullptr;
+  for (const RunRecord* run : design.runs) {
+    const RunEvents* own = run->metrics.events();
+    if (own != nullptr &&
+        (worst == nullptr || severity_of_event(own->worst()) > severity_of_event(*worst)))
+      worst = &own->worst();
+  }
+  return worst;
+}
+
+DataTable event_table(const RunEvents* run) {
+  return run == nullptr ? DataTable{} : table_of_event_rows(rows_of_events(*run, ""));
+}
+
+DataTable events_by_design_table(const Ranking& ranking, const DesignNames& names, bool verbose) {
+  constexpr std::size_t kMaxDetailedDesigns = 3;
+  constexpr std::size_t kMaxDesignsWithEvents = 24;
+  if (ranking.points.size() > kMaxDesignsWithEvents) return {};
+  std::vector<EventRow> rows;
+  for (std::size_t d = 0; d < ranking.points.size(); ++d)
+    rows.append_range(rows_of_events(worst_events_over_seeds(ranking.points[d]),
+                                     ranking.points.size() > 1 ? names.name(d) : ""));
+  if (rows.empty()) return {};
+  if (ranking.points.size() > kMaxDetailedDesigns && !verbose) return table_of_recoveries(rows);
+  std::ranges::stable_sort(rows, {},
+                           [](const EventRow& row) { return row.is_before ? -1 : row.event.at_s; });
+  return table_of_event_rows(rows);
 }
 
 }  // namespace shardsim

@@ -1,17 +1,24 @@
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
+#include <string>
 
+#include "sim/metrics/event_metrics.h"
 #include "sim/tools/output/data_table.h"
+#include "sim/tools/results/design_names.h"
 
 namespace shardsim {
 
-/// A row for the baseline and for each event. No rows without events.
-DataTable event_effects_table(const nlohmann::ordered_json& metrics,
-                              const nlohmann::ordered_json& config);
+/// A row for the time before the events, and one for each. No rows if `run` is null.
+DataTable event_table(const RunEvents* run);
 
-/// A row for each of the most_affected_operations().
-DataTable most_affected_operations_table(const nlohmann::ordered_json& metrics,
-                                         const nlohmann::ordered_json& config);
+/// The events by designs, each under its worst seed. With more than three designs, these are the
+/// rows, and a cell has only the time to recover. No rows without events, or for a large sweep.
+DataTable events_by_design_table(const Ranking& ranking, const DesignNames& names, bool verbose);
+
+/// The event from which a design recovers slowest under any seed; null without events.
+const EventMetrics* worst_event_of(const PointRuns& design);
+
+/// "350ms", "never"
+std::string recovery_text(const EventMetrics& event);
 
 }  // namespace shardsim

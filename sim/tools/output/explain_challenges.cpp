@@ -6,19 +6,13 @@
 #include <utility>
 
 #include "sim/config/text.h"
-#include "sim/tools/config/program_files.h"
+#include "sim/tools/config/built_in_problem.h"
 #include "sim/tools/config/short_names.h"
 #include "sim/tools/results/challenge_strength.h"
 
 namespace shardsim {
 
 namespace {
-
-JsonValue built_in_problem_of(const SystemKind& system) {
-  const std::string path = fmt::format("configs/{0}/{0}.json", system.name);
-  const auto file = std::ranges::find(embedded_files(), path, &EmbeddedFile::path);
-  return file == embedded_files().end() ? JsonValue::of_object() : parse_json(file->text, path);
-}
 
 /// The default of a challenge's strength, and what it means.
 struct DefaultStrength {
@@ -84,7 +78,7 @@ Explanation explain_challenge(const std::string& name, JsonValue challenge,
 std::vector<Explanation> explain_challenges(const std::string& name, const Registries& registries) {
   std::vector<Explanation> found;
   for (const SystemKind* system : registries.systems) {
-    const JsonValue problem = built_in_problem_of(*system);
+    const JsonValue problem = built_in_config_of_system(system->name);
     if (problem.find("challenges") == nullptr) continue;
     for (const auto& [own_name, challenge] : problem.find("challenges")->members) {
       const JsonValue* strength = value_at(challenge, "/strength/name");
@@ -104,7 +98,7 @@ std::vector<Explanation> explain_challenges(const std::string& name, const Regis
 }
 
 Document problem_overview(const SystemKind& system) {
-  const JsonValue problem = built_in_problem_of(system);
+  const JsonValue problem = built_in_config_of_system(system.name);
   if (problem.find("designs") == nullptr || problem.find("challenges") == nullptr) return {};
   Document doc;
   doc.heading("Designs (--design)");
@@ -132,7 +126,7 @@ Document problem_overview(const SystemKind& system) {
 std::vector<std::string> built_in_strength_names(const Registries& registries) {
   std::vector<std::string> names;
   for (const SystemKind* system : registries.systems) {
-    const JsonValue problem = built_in_problem_of(*system);
+    const JsonValue problem = built_in_config_of_system(system->name);
     const JsonValue* challenges = problem.find("challenges");
     if (challenges == nullptr) continue;
     for (const auto& [name, challenge] : challenges->members) {
@@ -144,7 +138,7 @@ std::vector<std::string> built_in_strength_names(const Registries& registries) {
 }
 
 std::string describe_problem_of(const SystemKind& system) {
-  const JsonValue problem = built_in_problem_of(system);
+  const JsonValue problem = built_in_config_of_system(system.name);
   if (problem.find("designs") == nullptr || problem.find("challenges") == nullptr) return {};
   const auto names_in = [&](const char* section) {
     std::vector<std::string> names;

@@ -231,6 +231,11 @@ class FindingWriter {
 RankingFinding finding_of(const Ranking& ranking, const DesignNames& names,
                           const std::string& label) {
   if (ranking.metric.empty() || ranking.conditions_only) return {};
+  if (ranking.criteria.recommends_by_recovery()) {
+    const std::string verdict =
+        ranking.groups.size() == 1 ? recovery_verdict(ranking, names, ranking.groups[0]) : "";
+    return {.sentence = verdict.empty() ? "" : "Recommended: " + verdict};
+  }
   return FindingWriter{ranking, names}.write(label);
 }
 

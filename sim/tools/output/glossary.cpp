@@ -146,9 +146,15 @@ std::vector<GlossaryEntry> terms_and_labels() {
       {{"cost", "memory", "lookup on this machine", "a look-up, on this machine"},
        "A strategy's cost in `partition`: its table memory per client, and the time of a lookup. "
        "In `fit`, the calibrated CPU time per message, record or KiB."},
-      {{"back to normal"},
-       "The time from an event until errors and p99 stay within twice those of the worst interval "
-       "before the first event."},
+      {{"time to recover"},
+       "The time from an event until the SLO and the error bound hold again, and backlogs and hit "
+       "ratios are back. Without an SLO on latency, p99 may be twice that before the events."},
+      {{"min hits"}, "The lowest hit ratio of the front caches between an event and the next."},
+      {{"peak backlog"}, "The highest level of a lag or backlog that an event has raised."},
+      {{"later miss at"},
+       "When the SLO is missed after five healthy seconds, and so not because of the event."},
+      {{"no challenges"}, "The nodes that a design needs under normal load, with headroom."},
+      {{"no headroom"}, "The fewest nodes on which a design holds in every challenge."},
       {{"hottest keys"}, "The keys with the most requests."},
       {{"master"}, "A node of a Redis or Valkey shard list that owns hash slots."},
       {{"partition of each key"}, "The partition or slot of a key; the same under every seed."},

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/tools/output/data_table.h"
+#include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/scorecard_text.h"
 #include "sim/tools/results/broken_limits.h"
 #include "sim/tools/results/demand_text.h"
@@ -58,6 +59,10 @@ class RankingWriter {
       add_line(fmt::format("{} more groups are ranked in points.csv", r_.groups.size() - listed));
     }
     for (const SmallestCluster& s : r_.smallest) write_smallest_cluster(s);
+    if (r_.criteria.is_timeline) {
+      for (const std::string& line : r_.criteria.notes.lines)
+        out_.lines.push_back({Kind::caveat, line});
+    }
     return std::move(out_);
   }
 
@@ -135,6 +140,7 @@ class RankingWriter {
   Designs designs_that_miss_slo(const RankedGroup& group) const {
     Designs misses = group.order;
     std::erase_if(misses, [&](std::size_t d) {
+      if (r_.criteria.recommends_by_recovery()) return r_.flags[d] != DesignFlag::misses_slo;
       return r_.flags[d] == DesignFlag::baseline || meets_slo(r_.criteria.objective, r_.points[d]);
     });
     return misses;
@@ -183,7 +189,8 @@ class RankingWriter {
       add_line("SLO missed by all; closest: " + describe_closest_design(group));
     } else if (!misses.empty()) {
       add_line("SLO missed: " + format_design_list(misses, missed));
-    } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
+    } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1 &&
+               !r_.criteria.recommends_by_recovery()) {
       add_line("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
     write_refused_calls(group);
@@ -196,6 +203,12 @@ class RankingWriter {
     write_failed_checks(group, DesignFlag::overloaded, "Overloaded");
     write_failed_checks(group, DesignFlag::migration_fails, "A migration fails");
     const auto label = [&](std::size_t design) { return design_label(design); };
+    if (const Designs d = designs_disqualified_for(group, DesignFlag::never_recovers); !d.empty()) {
+      add_line("No recovery, so ranked last: " + format_design_list(d, [&](std::size_t design) {
+                 return fmt::format("{} ({})", label(design),
+                                    worst_event_of(r_.points[design])->name);
+               }));
+    }
     if (const Designs d = designs_disqualified_for(group, DesignFlag::loses_data); !d.empty())
       add_line("More data lost, so ranked last: " + format_design_list(d, label));
     if (const Designs d = designs_disqualified_for(group, DesignFlag::no_value); !d.empty()) {
@@ -296,8 +309,21 @@ class RankingWriter {
                                              settings.size() == 1 ? "has" : "have")));
   }
 
+  void write_slowest_recovery(std::size_t design) {
+    const EventMetrics* worst = worst_event_of(r_.points[design]);
+    if (worst == nullptr) return;
+    append_unique(out_.metrics, kRecoveryTime);
+    add_line(worst->recovery_s == 0 ? "No event needs time to recover"
+                                    : fmt::format("Slowest recovery: {}, after \"{}\"",
+                                                  recovery_text(*worst), worst->name));
+  }
+
   void write_winner_or_tie(const RankedGroup& group) {
     const Contest& c = group.contest;
+    if (const std::string verdict = recovery_verdict(r_, names_, group); !verdict.empty()) {
+      add_line("Recommended: " + verdict);
+      return write_slowest_recovery(c.leaders[0]);
+    }
     if (group.identical) return write_settings_without_effect(group);
     if (r_.are_all_flagged(group)) {
       const DesignFlag flag = r_.flags[group.order[0]];
@@ -395,6 +421,7 @@ class RankingWriter {
       items.push_back(metric_label(metric) + " " + format_metric_mean(0, metric));
     }
     if (!items.empty()) add_line(fmt::format("Summary: {}", fmt::join(items, ", ")));
+    if (r_.criteria.is_timeline) write_slowest_recovery(0);
     if (r_.criteria.objective.empty()) return;
     add_line(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
                          describe_slo_status(0)));
@@ -460,6 +487,31 @@ class RankingWriter {
 };
 
 }  // namespace
+
+std::string recovery_verdict(const Ranking& ranking, const DesignNames& names,
+                             const RankedGroup& group) {
+  if (!ranking.criteria.recommends_by_recovery() || group.contest.leaders.size() != 1 ||
+      group.contest.rival)
+    return {};
+  const auto recovers = [&](std::size_t d) {
+    return std::isfinite(ranking.points[d].mean(kRecoveryTime));
+  };
+  const auto competes = [&](std::size_t d) { return ranking.flags[d] == DesignFlag::none; };
+  const std::size_t chosen = group.contest.leaders[0];
+  const auto complexity = [&](std::size_t d) {
+    return ranking.criteria.notes.complexity_of(ranking.points[d].values);
+  };
+  const bool passes_over_one = std::ranges::any_of(group.order, [&](std::size_t d) {
+    return d != chosen && competes(d) && complexity(d) <= complexity(chosen);
+  });
+  const auto competing = std::ranges::count_if(group.order, competes);
+  return fmt::format(
+      "\"{}\", the {} {}design that recovers from every event{}{}", names.name_in(group, chosen),
+      competing == 1 ? "only" : "simplest", ranking.criteria.omits_designs ? "selected " : "",
+      passes_over_one ? " before it ends" : "",
+      std::ranges::count_if(group.order, recovers) > competing ? " and passes the other checks"
+                                                               : "");
+}
 
 bool is_answered_by_smallest_cluster(const Ranking& ranking, const RankedGroup& group) {
   return group.sizes_only && !ranking.smallest.empty() && ranking.criteria.rank_by.empty();

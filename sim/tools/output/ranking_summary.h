@@ -41,4 +41,8 @@ RankingLines ranking_lines(const Ranking& ranking, const DesignNames& names,
 /// Whether the group has no winner because Ranking::smallest answers which size is enough.
 bool is_answered_by_smallest_cluster(const Ranking& ranking, const RankedGroup& group);
 
+/// The design that a timeline recommends for its simplicity, and why; empty if a metric decides.
+std::string recovery_verdict(const Ranking& ranking, const DesignNames& names,
+                             const RankedGroup& group);
+
 }  // namespace shardsim

@@ -24,7 +24,6 @@
 #include "sim/tools/output/run_document.h"
 #include "sim/tools/output/scorecard_text.h"
 #include "sim/tools/output/sweep_files.h"
-#include "sim/tools/results/event_effects.h"
 #include "sim/tools/results/harm_lines.h"
 #include "sim/tools/results/measured_throughput.h"
 #include "sim/tools/results/metric_labels.h"
@@ -519,10 +518,8 @@ class ReportReader {
     if (result.json->contains("not_modeled"))
       summary["not_modeled"] = result.json->at("not_modeled");
     Json charts = run_chart_data(metrics, config);
-    if (!charts.contains("missing")) {
-      if (const DataTable events = event_effects_table(metrics, config); !events.rows.empty())
-        summary["event_effects"] = data_table_json(events);
-    }
+    if (const RunEvents run = events_of(metrics); !run.events.empty())
+      summary["event_effects"] = data_table_json(event_table(&run));
     charts.update(placement_charts_if_single_strategy(metrics, config));
     SectionRuns single{.summary = std::move(summary), .answers = {answer}};
     single.add(result, {}, std::move(charts));

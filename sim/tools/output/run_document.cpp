@@ -12,12 +12,12 @@
 #include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/demand_document.h"
+#include "sim/tools/output/event_markers.h"
 #include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/scorecard_text.h"
 #include "sim/tools/results/cache_findings.h"
 #include "sim/tools/results/demand_text.h"
-#include "sim/tools/results/event_effects.h"
 #include "sim/tools/results/harm_lines.h"
 #include "sim/tools/results/judged_runs.h"
 #include "sim/tools/results/measured_throughput.h"
@@ -59,10 +59,8 @@ class RunFormatter {
                                     m_["/metrics/workload/bad_rows"]))
         .blank_line();
     const Json config = Json::parse(result_.config);
-    for (const DataTable& table : {event_effects_table(m_.json(), config),
-                                   most_affected_operations_table(m_.json(), config)}) {
-      if (!table.rows.empty()) doc_.table(table, TableIn::terminal).blank_line();
-    }
+    if (const DataTable events = event_table(m_.events()); !events.rows.empty())
+      doc_.table(events, TableIn::terminal).blank_line();
     write_call_shares();
     write_cpu_and_imbalance();
     doc_.append(demand_document(m_, options_.size_units));

@@ -28,7 +28,7 @@ namespace {
 std::string fullest_node_line(const SizedCluster& sized, SizeUnits units) {
   if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
   const double used = sized.resident.bytes > 0 ? sized.disk_utilization : sized.space_utilization;
-  return fmt::format("Max data: {} on one node{}", readable_size(sized.fullest_node_bytes, units),
+  return fmt::format("Max storage: {} on one node{}", readable_size(sized.fullest_node_bytes, units),
                      std::isnan(used)
                          ? "; space was not checked (--set disk=4TB does)"
                          : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",

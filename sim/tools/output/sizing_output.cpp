@@ -127,8 +127,8 @@ DataTable SizingOutput::table(TableIn format) const {
   add_count("routers", &SizedCluster::routers);
   if (std::isnan(designs[0]->sized.price)) add_count("cores", &SizedCluster::cores);
   add_count("price", &SizedCluster::price);
-  add_count("without challenges", &SizedCluster::normal_nodes);
-  add("without headroom", Align::right,
+  add_count("no challenges", &SizedCluster::normal_nodes);
+  add("no headroom", Align::right,
       [](const auto* d) { return machine_count_text(d->sized.is_estimate ? 0 : d->nodes); });
   if (format == TableIn::terminal) {
     add("demand", Align::right,

@@ -19,6 +19,7 @@
 #include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/comparison_tables.h"
 #include "sim/tools/output/design_summaries.h"
+#include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/reason.h"
 #include "sim/tools/output/run_document.h"
@@ -465,6 +466,11 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
         .note(table_legend_text(ranked))
         .append(estimate_note(ranked.ranking))
         .note("Values that share a letter do not differ significantly.", Verbosity::verbose);
+    const DataTable events = events_by_design_table(ranked.ranking, DesignNames{ranked.ranking},
+                                                    level == Verbosity::verbose);
+    if (!events.rows.empty())
+      doc.blank_line().table(
+          events, ranked.ranking.criteria.is_timeline ? TableIn::all_but_csv : TableIn::terminal);
   }
   doc.append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                  max_of("/metrics/workload/bad_rows")));

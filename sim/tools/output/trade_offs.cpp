@@ -12,6 +12,7 @@
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/move_times.h"
+#include "sim/tools/output/event_tables.h"
 #include "sim/tools/results/metric_text.h"
 #include "sim/tools/results/scorecard_metrics.h"
 
@@ -37,6 +38,7 @@ class TradeOffWriter {
       add_range(kRateLimitedShare, "rejected by key_rate_limit");
       add_range(kOtherErrorShare, "other errors");
     }
+    add_transient();
     add_lags();
     add_machines();
     add_storage();
@@ -98,6 +100,29 @@ class TradeOffWriter {
     }
   }
 
+  /// The longest time for which a fault makes the design miss its SLO or error bound.
+  void add_transient() {
+    const EventMetrics* longest = nullptr;
+    std::size_t challenge = 0;
+    for (std::size_t c = 0; c < design_.cells.size(); ++c) {
+      const ScorecardCell& cell = design_.cells[c];
+      const EventMetrics* event = cell.point && !cell.strength.is_of_workload
+                                      ? worst_event_of(r_.points[*cell.point])
+                                      : nullptr;
+      if (event == nullptr || !std::isfinite(event->recovery_s) ||
+          event->recovery_s <= (longest == nullptr ? 0 : longest->recovery_s))
+        continue;
+      longest = event;
+      challenge = c;
+    }
+    if (longest == nullptr) return;
+    items_.push_back({kRecoveryTime, "recovery", longest->recovery_s, challenge});
+    parts_.push_back(fmt::format("{} to recover in \"{}\" ({}, worst p99 {})",
+                                 recovery_text(*longest), card_.challenges[challenge],
+                                 format_counted_noun(longest->errors, "error"),
+                                 format_value(kP99, longest->worst_p99_us)));
+  }
+
   void add_lags() {
     double stated = 0;
     for (const MetricName& m : background_work_metrics()) {
@@ -134,7 +159,7 @@ class TradeOffWriter {
     const auto bytes = [&](const ScoredDesign& d) { return mean(d.cells[0], kMeanStoredBytes); };
     if (!(bytes(design_) > 0)) return;
     items_.push_back({kMeanStoredBytes, "storage per node", bytes(design_)});
-    add_highest(kFullestNodeBytes, "max data");
+    add_highest(kFullestNodeBytes, "max storage");
     if (std::string excess = excess_over_rivals(bytes, "the storage"); !excess.empty())
       parts_.push_back(std::move(excess));
   }

@@ -7,6 +7,7 @@
 
 #include "sim/engine/check.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/event_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/metrics/window_metrics.h"
@@ -155,6 +156,8 @@ void MetricValues::read_challenge(const nlohmann::ordered_json& metrics) {
   // A copy has no spare capacity, and a sweep keeps one of each run.
   if (const std::optional<Measurement> seen = window_measurement_of(metrics))
     window_ = std::make_shared<const Measurement>(*seen);
+  if (RunEvents run = events_of(metrics); !run.events.empty())
+    events_ = std::make_shared<const RunEvents>(std::move(run));
   std::optional<ChallengeOutcome> outcome = challenge_outcome_of(metrics);
   if (!outcome) return;
   if (!metrics.contains("demand")) {

@@ -22,6 +22,7 @@ namespace shardsim {
 
 struct ChallengeOutcome;
 struct Measurement;
+struct RunEvents;
 
 /// Whether a peak CPU utilization exceeds the max by more than chance does under a steady load.
 constexpr bool is_distinct_peak(double peak, double max) { return peak - max >= 0.1; }
@@ -68,10 +69,12 @@ class MetricValues {
   const ChallengeOutcome* challenge() const { return challenge_.get(); }
   /// What `metrics.checks` has stored; null in a challenge. keep_only() keeps it.
   const Measurement* window() const { return window_.get(); }
+  /// Null without events. keep_only() keeps them.
+  const RunEvents* events() const { return events_.get(); }
   /// keep_only() keeps them.
   const ResourceNeeds& needs() const { return needs_; }
-  /// Sets challenge() and window() from a result's `metrics`, for an object that was built from
-  /// numbers.
+  /// Sets challenge(), window() and events() from a result's `metrics`, for an object that was
+  /// built from numbers.
   void read_challenge(const nlohmann::ordered_json& metrics);
 
   void set(const std::string& path, double value) { numbers_[path] = value; }
@@ -87,6 +90,7 @@ class MetricValues {
   std::vector<Problem> warnings_;
   std::shared_ptr<const ChallengeOutcome> challenge_;
   std::shared_ptr<const Measurement> window_;
+  std::shared_ptr<const RunEvents> events_;
   ResourceNeeds needs_;
 };
 

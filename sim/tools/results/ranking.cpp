@@ -9,6 +9,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/metrics/event_metrics.h"
 #include "sim/tools/results/broken_limits.h"
 #include "sim/tools/results/design_names.h"
 #include "sim/tools/results/harms.h"
@@ -40,6 +41,18 @@ std::vector<std::string> background_backlog_metric_names() {
 
 /// How the better of two designs relates to the other one.
 enum class Lead : std::uint8_t { clear, tie, settled_tie, uncertain };
+
+/// Whether a design still misses when the next event begins, which may be the end of this one.
+bool outlasts_an_event(const PointRuns& design) {
+  const auto outlasts = [](const EventMetrics& event, const EventMetrics& next) {
+    constexpr double kRounding = 1e-6;
+    return event.at_s + event.recovery_s > next.at_s - kRounding;
+  };
+  return std::ranges::any_of(design.runs, [&](const RunRecord* run) {
+    const RunEvents* own = run->metrics.events();
+    return own != nullptr && std::ranges::adjacent_find(own->events, outlasts) != own->events.end();
+  });
+}
 
 class DesignRanker {
  public:
@@ -393,10 +406,19 @@ class DesignRanker {
         flag_more_of(DesignFlag::loses_data, DesignCheck::data_loss, harm.metric, harm.is_count);
     }
     flag(DesignFlag::misses_slo, [&](std::size_t d) {
-      return !std::ranges::all_of(r_.judgments[d].bounds, &MeasuredBound::is_met);
+      return std::ranges::any_of(r_.judgments[d].bounds, [&](const MeasuredBound& bound) {
+        const bool is_of_requests = bound.metric.starts_with("/metrics/requests/") ||
+                                    !operation_of_metric(bound.metric).empty();
+        return !bound.is_met() && !(is_by_recovery_ && is_of_requests);
+      });
     });
-    flag_more_of(DesignFlag::more_errors, DesignCheck::errors, r_.error_metric, false);
-    for (const std::size_t d : Designs{designs}) {
+    if (is_by_recovery_) {
+      flag(DesignFlag::never_recovers,
+           [&](std::size_t d) { return std::isinf(mean(d, kRecoveryTime)); });
+    } else {
+      flag_more_of(DesignFlag::more_errors, DesignCheck::errors, r_.error_metric, false);
+    }
+    for (const std::size_t d : is_by_recovery_ ? Designs{} : designs) {
       for (const FailedCheck& failed : r_.judgments[d].failed) {
         if (failed.operation.empty() || r_.error_metric != kErrorRate) continue;
         flag_more_of(DesignFlag::operation_fails, DesignCheck::errors,
@@ -405,7 +427,7 @@ class DesignRanker {
     }
     // Max throughput says by itself how far an overloaded design is behind.
     const auto is_overloaded = std::bind_front(&DesignRanker::grows, this);
-    if (!r_.conditions_only && r_.metric != kMaxThroughput &&
+    if (!r_.conditions_only && r_.metric != kMaxThroughput && !is_by_recovery_ &&
         !std::ranges::all_of(designs, is_overloaded))
       flag(DesignFlag::overloaded, is_overloaded);
     const auto has_failed_migration = [&](std::size_t d) {
@@ -494,6 +516,18 @@ class DesignRanker {
     std::rotate(g.order.begin(), first, first + 1);
   }
 
+  /// A design that recovers only because an event ends comes after those that cope with it.
+  Designs simplest_that_recover(Designs designs) const {
+    const auto place = [this](std::size_t d) {
+      return std::pair{outlasts_an_event(r_.points[d]),
+                       r_.criteria.notes.complexity_of(r_.points[d].values)};
+    };
+    if (designs.empty()) return designs;
+    const auto first = place(std::ranges::min(designs, {}, place));
+    std::erase_if(designs, [&](std::size_t d) { return place(d) > first; });
+    return designs;
+  }
+
   RankedGroup rank_designs_in_group(Selection conditions, const Designs& designs) {
     const Designs candidates = remove_disqualified_designs(designs);
     RankedGroup g{.conditions = std::move(conditions), .order = sorted_by_flag_and_metric(designs)};
@@ -501,7 +535,8 @@ class DesignRanker {
         !r_.criteria.cores.empty() && !designs_differ_outside_settings(designs, &is_cluster_size);
     g.finalists = candidates.empty() ? closest_designs(g.order) : Designs{g.order.front()};
     const bool compete = !r_.metric.empty() && !r_.conditions_only;
-    if (compete) compare_candidates(g, candidates);
+    if (compete)
+      compare_candidates(g, is_by_recovery_ ? simplest_that_recover(candidates) : candidates);
     put_first_finalist_first(g);
     if (compete && !candidates.empty()) find_trade_offs(g, candidates);
     return g;
@@ -614,6 +649,7 @@ class DesignRanker {
 
   Ranking& r_;
   Designs all_;
+  const bool is_by_recovery_{r_.criteria.recommends_by_recovery()};
   const bool is_by_events_{is_ranked_by_effect_of_events(r_.points, r_.criteria)};
   const std::vector<Harm> harms_{harms()};
   const std::vector<std::string> backlogs_{background_backlog_metric_names()};
@@ -624,7 +660,7 @@ class DesignRanker {
 }  // namespace
 
 std::string_view disqualification_label(DesignFlag flag) {
-  constexpr std::array<std::string_view, 13> kFlagTexts{"",
+  constexpr std::array<std::string_view, 14> kFlagTexts{"",
                                                         "no value",
                                                         "more errors",
                                                         "misses SLO",
@@ -636,7 +672,8 @@ std::string_view disqualification_label(DesignFlag flag) {
                                                         "operation fails",
                                                         "overloaded",
                                                         "no requests",
-                                                        "migration fails"};
+                                                        "migration fails",
+                                                        "no recovery"};
   return kFlagTexts[static_cast<std::size_t>(flag)];
 }
 

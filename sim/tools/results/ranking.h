@@ -30,7 +30,9 @@
 // setting declares which of these it is (SettingRole).
 //
 // With challenges, a design that fails any of them is flagged, and the rule of scorecard.h replaces
-// steps 2 and 3 unless a metric is named.
+// steps 2 and 3 unless a metric is named. So does a timeline: a design that does not recover from
+// one of its events is flagged, whatever its whole run's errors and latency, and the simplest of
+// the others wins.
 
 namespace shardsim {
 
@@ -52,7 +54,9 @@ struct RankingCriteria {
   bool omits_designs{};
   std::string unswept_challenge{};  ///< the challenge of points that name none; may be empty
   ProblemNotes notes{};
+  bool is_timeline{};  ///< see RecoveryConfig
 
+  bool recommends_by_recovery() const { return is_timeline && rank_by.empty(); }
   /// Whether a setting is a condition rather than a design; see SettingRoles.
   bool is_condition(std::string_view setting) const;
 };
@@ -71,7 +75,8 @@ enum class DesignFlag : std::uint8_t {
   operation_fails,
   overloaded,
   no_requests,
-  migration_fails
+  migration_fails,
+  never_recovers
 };
 /// The label of a disqualification, such as "misses SLO"; empty for `none`.
 std::string_view disqualification_label(DesignFlag flag);

@@ -46,6 +46,7 @@ bool is_ranked_by_effect_of_events(std::span<const PointRuns> designs,
 std::string choose_ranking_metric(std::span<const PointRuns> designs,
                                   const RankingCriteria& criteria) {
   if (!criteria.rank_by.empty()) return criteria.rank_by;
+  if (criteria.is_timeline) return kRecoveryTime;
   const auto some_design_has = [&](const char* metric) {
     return std::ranges::any_of(designs,
                                [&](const PointRuns& d) { return !std::isnan(d.mean(metric)); });

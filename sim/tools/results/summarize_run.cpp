@@ -6,7 +6,6 @@
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/move_times.h"
-#include "sim/tools/results/event_effects.h"
 #include "sim/tools/results/judged_runs.h"
 #include "sim/tools/results/measured_throughput.h"
 
@@ -55,20 +54,6 @@ void summarize_move_time(const MetricValues& run, ResultSummary& summary) {
               is_estimate ? ValueBound::estimate : ValueBound::exact);
 }
 
-void summarize_events(const EventEffects& effects, ResultSummary& summary) {
-  double worst_p99_us = NAN;
-  double recovery_s = NAN;
-  for (const EventEffect& event : effects.events) {
-    worst_p99_us = std::fmax(worst_p99_us, event.worst_p99_us);
-    recovery_s = std::fmax(recovery_s, event.recovery_s);
-  }
-  summary.set(SummaryField::worst_p99, {worst_p99_us});
-  summary.set(SummaryField::recovery, {std::round(1e9 * recovery_s) / 1e9},
-              std::ranges::all_of(effects.events, &EventEffect::has_recovered)
-                  ? ValueBound::exact
-                  : ValueBound::at_least);
-}
-
 }  // namespace
 
 std::shared_ptr<const ResultSummary> summarize_run(const RunRecord& run, std::string_view config,
@@ -87,7 +72,6 @@ std::shared_ptr<const ResultSummary> summarize_run(const RunRecord& run, std::st
               {metrics.value_or(kFullestNodeBytes, metrics[kMaxStoredBytes])});
   summarize_move_time(metrics, summary);
   const auto settings = nlohmann::ordered_json::parse(config);
-  summarize_events(event_effects(metrics.json(), settings), summary);
   if (const auto nodes = "/cluster/nodes"_json_pointer; settings.contains(nodes))
     summary.set(SummaryField::nodes, {number_of_json(settings[nodes]).value_or(NAN)});
   return std::make_shared<const ResultSummary>(summary);

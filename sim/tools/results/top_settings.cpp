@@ -126,11 +126,12 @@ void TopSettings::describe(Fields& f) {
   f.json("objective", objective, kTexts,
          "The SLO, such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]. `run` reports whether it "
          "is met and ranks designs that miss it last; `capacity` and `advise` search within it.");
-  f.json("rank_by", rank_by, kTextOrNothing,
-         "The metric by which designs are ranked: max_throughput, throughput, p99, errors, "
-         "imbalance, data_moved, stale_reads, or any entry that `show` accepts. The prefix "
-         "\"highest \" or \"lowest \" sets the direction. Default: max throughput, but throughput "
-         "in a closed loop, and p99 if events raise it or a planner or the autoscaler acts.");
+  f.json(
+      "rank_by", rank_by, kTextOrNothing,
+      "The metric by which designs are ranked: max_throughput, throughput, p99, errors, "
+      "imbalance, data_moved, stale_reads, recovery, or any entry that `show` accepts. The prefix "
+      "\"highest \" or \"lowest \" sets the direction. Default: max throughput, but throughput "
+      "in a closed loop, and p99 if events raise it or a planner or the autoscaler acts.");
   f.json("matters", matters, kNumber,
          "The relative difference below which two designs tie. Default: 0.1.");
   f.json("show", show, kTexts,
@@ -159,6 +160,9 @@ void TopSettings::describe(Fields& f) {
   f.json("strengths", strengths, kAnyObject,
          "Strengths of challenges, by the names that they declare, as in { \"huge_customers\": "
          "\"25%\" }. --set and --over take these names too.");
+  f.json("timeline", timeline, kTexts,
+         "Events over time, in place of the challenges, as in [\"10s: zone outage for 20s\", "
+         "\"40s: join=10%\"]; --at sets it.");
   f.json("headroom", headroom, kBound,
          "The share of each resource that a recommended design or cluster size leaves unused. "
          "Default: 20%.");

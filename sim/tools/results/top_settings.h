@@ -48,6 +48,7 @@ struct TopSettings {
   const JsonValue* origins{};     ///< read by restore_stored_origins()
   const JsonValue* strengths{};   ///< read by apply_strength()
   const JsonValue* headroom{};
+  const JsonValue* timeline{};  ///< read by read_timeline()
 
   void describe(Fields& f);
 };
@@ -64,6 +65,7 @@ struct SweepSettings {
   void describe(Fields& f);
 };
 
+inline constexpr const char* kTimelineSetting = "/timeline";
 inline constexpr const char* kSelectedDesigns = "/select/designs";
 inline constexpr const char* kSelectedChallenges = "/select/challenges";
 inline constexpr const char* kQuickSelection = "/select/quick";

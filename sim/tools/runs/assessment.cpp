@@ -115,7 +115,7 @@ std::vector<std::string> assessed_metrics(const ConfigFile& config,
     all.insert(all.end(), {m.pointer, estimate_marker_of(m.pointer)});
   for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
   all.insert(all.end(), {kMeanStoredBytes, kMaxServedCpu, kPeakDemand, kImbalanceOfAllNodes,
-                         kDemandIsCapped, kDemandIsUpperBound});
+                         kDemandIsCapped, kDemandIsUpperBound, kRecoveryTime, kWorstEventP99});
   std::ranges::move(move_time_metrics(), std::back_inserter(all));
   if (config.first->challenge.on) {
     std::ranges::move(scorecard_metrics(*config.first), std::back_inserter(all));

@@ -36,7 +36,8 @@ MeasuredThroughput FirstSeeds::measure(const std::string& name, std::uint32_t re
 }
 
 ThroughputNeed throughput_need_of(const ConfigFile& config) {
-  if (config.first->challenge.on) return ThroughputNeed::unavailable;
+  if (config.first->challenge.on || config.first->recovery.is_timeline())
+    return ThroughputNeed::unavailable;
   if (std::ranges::contains(config.requested_metrics(), kMaxThroughput))
     return ThroughputNeed::named;
   if (config.points.size() <= config.replications) return ThroughputNeed::none;

@@ -157,7 +157,7 @@ void SearchedDesign::read_course(const Scenario& scenario, const Workload& workl
   const JsonValue* at_peak = value_at(run_, kAtPeakSetting);
   LoadCourse& c = course_;
   c.has_brief_peaks = scales.rate && (at_peak == nullptr || !at_peak->boolean);
-  c.is_steady = scenario.has_static_cluster_and_placement() &&
+  c.is_steady = scenario.has_static_cluster_and_placement() && !scenario.recovery.is_timeline() &&
                 !(c.has_brief_peaks && !scales.rate->steps.empty());
   c.has_stated_times = !c.is_steady;
   c.adapts_in = scales.adapts_in;

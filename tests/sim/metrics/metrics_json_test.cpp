@@ -213,7 +213,8 @@ TEST(MetricNames, FractionsAndSharesRangeFromZeroToOne) {
   std::size_t fractions = 0;
   for (const MetricName& n : metric_names()) {
     if (!n.pointer.ends_with("fraction") && !n.pointer.ends_with("share")) continue;
-    const bool may_exceed_capacity = n.pointer == "/demand/mean_cpu_fraction";
+    const bool may_exceed_capacity =
+        n.pointer == "/demand/mean_cpu_fraction" || n.pointer.ends_with("/demand_fraction");
     EXPECT_EQ(n.unit_and_range(), may_exceed_capacity ? "ratio" : "ratio, 0 to 1") << n.pointer;
     ++fractions;
   }

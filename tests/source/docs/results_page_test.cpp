@@ -308,7 +308,7 @@ std::string main_price(const std::string& price, const std::string& simple_desig
 
 std::string breaking_points_table(const ReferenceSections& sections) {
   std::string text =
-      "| system, ops/s | simple design | up to | design beyond | its price "
+      "| system, ops/s | simple design | up to | design beyond | its trade-offs "
       "|\n|---|---|---|---|---|\n";
   for (const DesignProblem& problem : kDesignProblems) {
     const nlohmann::json& section = sections.at(problem.scenario());

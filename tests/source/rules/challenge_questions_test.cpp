@@ -20,7 +20,7 @@ using Counts = std::map<std::string, std::size_t>;
 const Counts kExceptions{
     // A challenge states its window and may extend it; any other run keeps its length. The two
     // store their measurements in different groups of metrics.
-    {"sim/scenario/run.cpp", 1},
+    {"sim/scenario/run.cpp", 2},
     {"sim/scenario/window_watch.cpp", 1},
     {"sim/scenario/window_rare_requests.cpp", 1},
     {"sim/tools/results/judged_runs.cpp", 1},

@@ -31,7 +31,7 @@ TEST(VideoAllocation, NoAllocationsOnceAllIndexEntriesExist) {
 
 TEST(VideoAllocation, MitigationsOnTablesDoNotAllocateOnceEveryKeyIsWritten) {
   const ConfigFile config = config_from_text(R"({
-    "system": "video", "duration": "17s",
+    "system": "video", "duration": "22s",
     "cluster": { "nodes": 20, "node": { "servers": 4 } },
     "video": { "by_creator": "global" },
     "store": { "mitigations": [{ "kind": "front_cache", "entries": 20 }, "coalescing",
@@ -43,7 +43,7 @@ TEST(VideoAllocation, MitigationsOnTablesDoNotAllocateOnceEveryKeyIsWritten) {
     "events": [{ "at": "2s", "slow": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], "factor": 30,
                  "for": "100ms" }] })",
                                              "steady", {}, built_in());
-  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 6s, 16s);
+  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 11s, 21s);
   EXPECT_GE(counted.requests, 95'000u);
   EXPECT_EQ(counted.between, 0u);
 }

@@ -1,0 +1,145 @@
+#include "sim/metrics/event_metrics.h"
+
+#include <algorithm>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "sim/config/json_text.h"
+#include "sim/metrics/metric_path.h"
+#include "sim/metrics/recorder.h"
+
+namespace shardsim {
+
+namespace {
+
+void describe_time_between_events(const EventMetrics& event, MetricSink& sink) {
+  sink.number(
+      "errors", event.errors,
+      "The failed requests that are blamed on this time's fault, or else start in this time.");
+  sink.number("worst_p99_us", event.worst_p99_us,
+              "The highest p99 of any operation in any span of 1,000 requests, without batch work.",
+              kLatency);
+  sink.text("worst_operation", event.worst_operation, "The operation with that p99.");
+  sink.number(
+      "demand_fraction", event.demand,
+      "The demand on the most loaded resource, without migrations; above 1 in an overload.");
+  sink.flag("is_demand_capped", event.is_demand_capped,
+            "Whether saturation makes that demand a lower bound.");
+  sink.number("min_hit_fraction", event.min_hit_ratio,
+              "The lowest hit ratio of the front caches in such a span; null without them.",
+              kFraction);
+}
+
+void describe_one_event(const EventMetrics& event, MetricSink& sink) {
+  sink.text("name", event.name, "What happens.");
+  sink.number("at_s", event.at_s, "When it happens.");
+  describe_time_between_events(event, sink);
+  sink.object_if(!event.backlog.empty(), "backlog",
+                 "The backlog that rises most; present only if one leaves its earlier level.", [&] {
+                   sink.text("name", event.backlog, "Its name.");
+                   sink.number("peak", event.peak_backlog, "Its highest level.");
+                   sink.flag("is_in_seconds", event.is_backlog_in_seconds,
+                             "Whether that level is a lag, rather than a count.");
+                 });
+  sink.number("recovery_s", event.recovery_s,
+              "The time until the SLO and the error bound hold again, and backlogs and hit ratios "
+              "are back; infinite if the run ends before.",
+              kLatency);
+  sink.number("later_miss_s", event.later_miss_s,
+              "When they are missed after five healthy seconds, which the recovery leaves out; "
+              "usually null.");
+}
+
+EventMetrics event_from_json(const nlohmann::ordered_json& json) {
+  const auto number = [](const nlohmann::ordered_json& object, const char* key) {
+    return object.contains(key) ? number_of_json(object[key]).value_or(kUnknown) : kUnknown;
+  };
+  const auto text = [](const nlohmann::ordered_json& object, const char* key) {
+    return object.contains(key) && object[key].is_string() ? object[key].get<std::string>()
+                                                           : std::string{};
+  };
+  const auto flag = [](const nlohmann::ordered_json& object, const char* key) {
+    return object.contains(key) && object[key] == true;
+  };
+  const nlohmann::ordered_json backlog =
+      json.contains("backlog") ? json["backlog"] : nlohmann::ordered_json{};
+  return {.name = text(json, "name"),
+          .at_s = number(json, "at_s"),
+          .errors = number(json, "errors"),
+          .worst_p99_us = number(json, "worst_p99_us"),
+          .worst_operation = text(json, "worst_operation"),
+          .demand = number(json, "demand_fraction"),
+          .is_demand_capped = flag(json, "is_demand_capped"),
+          .backlog = text(backlog, "name"),
+          .peak_backlog = number(backlog, "peak"),
+          .is_backlog_in_seconds = flag(backlog, "is_in_seconds"),
+          .min_hit_ratio = number(json, "min_hit_fraction"),
+          .recovery_s = number(json, "recovery_s"),
+          .later_miss_s = number(json, "later_miss_s")};
+}
+
+}  // namespace
+
+const EventMetrics& RunEvents::worst() const {
+  return *std::ranges::max_element(events, {}, [](const EventMetrics& event) {
+    return std::pair{std::fmax(event.recovery_s, 0), std::fmax(event.worst_p99_us, 0)};
+  });
+}
+
+double p99_recovery_s(const Recorder& recorder, Time shift) {
+  const Timeline& timeline = recorder.timeline();
+  const Duration interval = timeline.interval_duration();
+  const auto first = static_cast<std::size_t>((shift - kStart) / interval);
+  const std::size_t end =
+      std::min(timeline.interval_count(),
+               static_cast<std::size_t>((recorder.run_end_time() - kStart) / interval));
+  const std::optional<Duration> before = timeline.percentile(0, first, 0.99);
+  if (!before || *before == kForever || first >= end) return kUnknown;
+  for (std::size_t row = end; row > first; --row) {
+    if (timeline.percentile(row - 1, row, 0.99).value_or(Duration{0}) <= 2 * *before) continue;
+    if (row == end) return kInfinite;
+    return seconds(kStart + interval * static_cast<std::int64_t>(row) - shift);
+  }
+  return 0;
+}
+
+void describe_events(const RunEvents& run, MetricSink& sink) {
+  sink.list("events", run.events,
+            "Each change of the cluster or the load, with the time up to the next one.",
+            [&](const EventMetrics& event) { describe_one_event(event, sink); });
+  sink.object_if(
+      !run.events.empty() || run.shift_p99_s, "recovery",
+      "All events together; present only if there are any.", [&] {
+        double worst_p99_us = kUnknown;
+        for (const EventMetrics& event : run.events)
+          worst_p99_us = std::fmax(worst_p99_us, event.worst_p99_us);
+        sink.number("time_s", run.events.empty() ? kUnknown : run.worst().recovery_s,
+                    "The longest recovery_s of the events.", kLatency);
+        sink.called("the longest time to recover", "recovery");
+        sink.number("worst_p99_us", worst_p99_us, "Their highest worst_p99_us.", kLatency);
+        sink.called("the worst p99 of an event", "worst p99");
+        sink.number("p99_s", run.shift_p99_s.value_or(kUnknown),
+                    "With /video/rising: the time from its start until the p99 of every timeline "
+                    "interval is at "
+                    "most twice that before; infinite if it is still higher at the end of the run.",
+                    kLatency);
+        sink.called("the time until p99 recovers", "p99 recovery", "p99 recovery time");
+        sink.object_if(
+            run.before.has_value(), "before",
+            "The time from the warm-up to the first event; present only if it has requests.",
+            [&] { describe_time_between_events(run.before.value_or(EventMetrics{}), sink); });
+      });
+}
+
+RunEvents events_of(const nlohmann::ordered_json& metrics) {
+  RunEvents run;
+  if (!metrics.contains("recovery") || !metrics.contains("events")) return run;
+  for (const nlohmann::ordered_json& event : metrics["events"])
+    run.events.push_back(event_from_json(event));
+  if (metrics["recovery"].contains("before"))
+    run.before = event_from_json(metrics["recovery"]["before"]);
+  return run;
+}
+
+}  // namespace shardsim

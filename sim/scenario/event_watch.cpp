@@ -1,0 +1,211 @@
+#include "sim/scenario/event_watch.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <utility>
+
+#include "sim/metrics/utilization_levels.h"
+#include "sim/scenario/challenge_bounds.h"
+#include "sim/scenario/timed_events.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Looks keep this distance from events, so that it is clear which side they see.
+constexpr Duration kBesideEvent{1};
+constexpr Duration kBetweenDecisions = std::chrono::seconds{1};
+
+/// A challenge's warm-up includes its event, so its baseline is the second half of the time before.
+Duration start_of_baseline(const Scenario& scenario, Duration first_event) {
+  return scenario.warmup < first_event ? scenario.warmup : first_event / 2;
+}
+
+std::vector<EventName> with_baseline(const Scenario& scenario, std::vector<EventName> events) {
+  if (events[0].at > kBesideEvent)
+    events.insert(events.begin(), {start_of_baseline(scenario, events[0].at), ""});
+  return events;
+}
+
+std::vector<Duration> starts_of_phases(const std::vector<EventName>& phases) {
+  std::vector<Duration> starts;
+  for (const EventName& phase : phases) starts.push_back(phase.at);
+  return starts;
+}
+
+}  // namespace
+
+RunEvents MeasuredEvents::metrics() const {
+  RunEvents run{.shift_p99_s = shift_p99_s};
+  for (std::size_t phase = 0; phase < phases_.size(); ++phase) {
+    if (phase == 0 && has_baseline_) {
+      if (!std::isnan(phases_[0].worst_p99_us)) run.before = phases_[0];
+      continue;
+    }
+    const Recovery recovery = recovery_of_phase(intervals_, phase);
+    run.events.push_back(phases_[phase]);
+    run.events.back().recovery_s = recovery.time_s;
+    run.events.back().later_miss_s = recovery.later_miss_s;
+  }
+  return run;
+}
+
+bool MeasuredEvents::has_capped_demand() const {
+  return std::ranges::any_of(phases_, &EventMetrics::is_demand_capped);
+}
+
+void MeasuredEvents::measure_excess_demand(const Scenario& scenario, double max_events,
+                                           const std::function<void()>& poll) {
+  std::vector<std::size_t> capped;
+  std::vector<PhaseTimes> times;
+  for (const JudgedInterval& interval : intervals_) {
+    if (!phases_[interval.phase].is_demand_capped) continue;
+    if (capped.empty() || capped.back() != interval.phase) {
+      capped.push_back(interval.phase);
+      times.push_back({interval.start});
+    }
+    times.back().end = interval.end;
+  }
+  const std::vector<double> demands = excess_demand_of_phases(scenario, times, max_events, poll);
+  for (std::size_t i = 0; i < demands.size(); ++i) {
+    phases_[capped[i]].demand = demands[i];
+    phases_[capped[i]].is_demand_capped = false;
+    for (JudgedInterval& interval : intervals_)
+      interval.misses |= interval.phase == capped[i] && demands[i] > 1;
+  }
+}
+
+std::unique_ptr<EventWatch> EventWatch::of_run(const Scenario& scenario, const Parts& parts) {
+  constexpr std::size_t kMaxEvents = 200;
+  if (scenario.challenge.demand_threshold) return nullptr;
+  std::vector<EventName> events = timed_events_of(scenario);
+  if (events.empty() || events.size() > kMaxEvents) return nullptr;
+  return std::make_unique<EventWatch>(scenario, parts, std::move(events));
+}
+
+EventWatch::EventWatch(const Scenario& scenario, const Parts& parts, std::vector<EventName> events)
+    : scenario_(scenario),
+      system_(parts.system),
+      has_baseline_(events[0].at > kBesideEvent),
+      phases_(with_baseline(scenario, std::move(events))),
+      requests_(parts.log, parts.waits, scenario.operations().size(), starts_of_phases(phases_),
+                scenario.duration),
+      goal_{read_request_bounds(scenario)},
+      meter_(parts.cluster, parts.system, scenario.cluster),
+      meter_begins_(phases_[0].at + kBesideEvent),
+      demands_(phases_.size()),
+      next_decision_(phases_.back().at + kHealthyTime) {}
+
+Duration EventWatch::next_look() const {
+  if (ended_ == requests_.intervals().size()) return Duration::max();
+  return std::min(meter_begins_, requests_.intervals()[ended_].end - kBesideEvent);
+}
+
+void EventWatch::observe(Duration now, const CacheReads& cache) {
+  const std::vector<EventIntervals::Interval>& intervals = requests_.intervals();
+  const EventIntervals::Interval& interval = intervals[ended_];
+  if (now >= meter_begins_) {
+    meter_.begin(now);
+    // The end of the warm-up resets the counters.
+    meter_begins_ = now <= scenario_.warmup ? scenario_.warmup + kBesideEvent : Duration::max();
+  }
+  if (now < interval.end - kBesideEvent) return;
+  read_backlogs(now);
+  levels_[ended_++].cache = cache;
+  if (ended_ < intervals.size() && intervals[ended_].phase != interval.phase) {
+    demands_[interval.phase] = meter_.peak(now);
+    meter_begins_ = interval.end + kBesideEvent;
+  }
+  if (!scenario_.recovery.ends_run || now < next_decision_) return;
+  next_decision_ = now + kBetweenDecisions;
+  ends_run_ = is_last_event_decided(now);
+}
+
+/// Systems allocate memory when they describe their backlogs, which a steady state must not. So the
+/// levels of an event are read only until they have been usual for five seconds.
+void EventWatch::read_backlogs(Duration now) {
+  if (levels_.empty()) {
+    if (has_baseline_) usual_backlogs_ = backlogs_of(system_);
+    levels_.assign(requests_.intervals().size(), {usual_backlogs_});
+  }
+  const std::size_t phase = requests_.intervals()[ended_].phase;
+  if (now - std::max(last_unusual_backlog_, phases_[phase].at) > kHealthyTime) return;
+  std::vector<Backlog>& backlogs = levels_[ended_].backlogs;
+  update_backlogs(system_, backlogs);
+  for (std::size_t i = 0; i < backlogs.size(); ++i) {
+    double& usual = usual_backlogs_[i].value;
+    if (phase == 0 && backlogs[i].value > usual) {
+      usual = backlogs[i].value;
+      last_unusual_backlog_ = now;
+    }
+    if (is_backlog_above(backlogs[i], usual, 0)) last_unusual_backlog_ = now;
+  }
+}
+
+PhaseJudge EventWatch::phase_judge(Duration now) const {
+  return {requests_, std::span{levels_}.first(ended_), scenario_.operations(), goal_, has_baseline_,
+          now};
+}
+
+/// It has settled after five healthy seconds. It will not if it still misses on saturated machines
+/// after twice that time, and after any time that the design needs to adapt.
+bool EventWatch::is_last_event_decided(Duration now) const {
+  const std::size_t last = phases_.size() - 1;
+  std::vector<JudgedInterval> judged;
+  phase_judge(now).judge_phase(last, judged);
+  const double elapsed_s = seconds(now - phases_[last].at);
+  const double recovery_s = recovery_of_phase(judged, last).time_s;
+  if (std::isfinite(recovery_s)) return elapsed_s >= recovery_s + seconds(kHealthyTime);
+  const double adapts_s =
+      seconds(scenario_.system_part<RunEstimates>().sample_rules(false).adapts_in +
+              scenario_.system_properties().failover_time);
+  return meter_.peak(now).of_machines > kSaturated &&
+         elapsed_s >= 2 * seconds(kHealthyTime) + adapts_s;
+}
+
+/// Each simulated interval stands for itself and for the skipped ones that follow it.
+void EventWatch::scale_sampled_phase(std::size_t phase, const Workload& workload,
+                                     EventMetrics& event) const {
+  double error_rate = 0;
+  double all_expected = 0;
+  double all_started = 0;
+  event.errors = 0;
+  for (std::size_t i = 0; i < ended_; ++i) {
+    const EventIntervals::Interval& interval = requests_.intervals()[i];
+    if (interval.phase != phase) continue;
+    RequestTally all;
+    for (const RequestTally& tally : requests_.requests_in(i)) all += tally;
+    if (all.started() > 0) error_rate = all.failed() / all.started();
+    const double expected = workload.expected_until(kStart + interval.end) -
+                            workload.expected_until(kStart + interval.start);
+    event.errors += std::round(error_rate * expected);
+    all_expected += expected;
+    all_started += all.started();
+  }
+  event.demand *= ratio(all_expected, all_started);
+}
+
+MeasuredEvents EventWatch::measured(Duration now, const Workload* sampled) const {
+  MeasuredEvents run;
+  run.has_baseline_ = has_baseline_;
+  const PhaseJudge judge = phase_judge(now);
+  for (std::size_t phase = 0; ended_ > 0 && phase <= requests_.intervals()[ended_ - 1].phase;
+       ++phase) {
+    EventMetrics& event = run.phases_.emplace_back(judge.judge_phase(phase, run.intervals_));
+    event.name = phases_[phase].name;
+    event.at_s = seconds(phases_[phase].at);
+    event.errors = requests_.errors_caused_in(phase);
+    const PhaseDemandMeter::Peak demand = demands_[phase] ? *demands_[phase] : meter_.peak(now);
+    event.demand = demand.of_machines;
+    if (sampled != nullptr) scale_sampled_phase(phase, *sampled, event);
+    event.is_demand_capped = event.demand > kSaturated;
+    for (JudgedInterval& interval : run.intervals_)
+      interval.misses |= interval.phase == phase && demand.of_consumers > 1;
+    // Some work counts when it is queued.
+    event.demand = std::max(std::min(event.demand, 1.0), demand.of_consumers);
+  }
+  return run;
+}
+
+}  // namespace shardsim
