@@ -162,6 +162,7 @@ TEST(PlayedTimeline, RecommendsTheSimplestDesignThatRecovers) {
 TEST(PlayedTimeline, RefusesAnEventThatCannotApply) {
   for (const auto& [event, cause] : {std::pair{"zone outage", "begins with no time"},
                                      {"1s: flood", "there is no event"},
+                                     {"0s: crash node 0", "the time before"},
                                      {"1s: crash node 7", "node 7"},
                                      {"1s: slow node 3", "slow node 3 6x"},
                                      {"1s: join=1 for 2s", "no duration"},
@@ -174,6 +175,28 @@ TEST(PlayedTimeline, RefusesAnEventThatCannotApply) {
     EXPECT_EQ(said.status, 2) << event;
     EXPECT_TRUE(has_printed(said, cause));
   }
+}
+
+TEST(PlayedTimeline, RefusesChangesOfOneLoadThatWouldAddUp) {
+  EXPECT_EQ(command_with_events({"check"}, {"1s: hot_reads=20%", "2s: hot_reads=10%"}).status, 2);
+  EXPECT_EQ(command_with_events({"check"}, {"1s: rates.get=2x for 2s", "2s: rates.get=3x"}).status,
+            2);
+  EXPECT_EQ(command_with_events({"check"}, {"1s: rates.get=2x for 1s", "2s: rates.get=3x"}).status,
+            0);
+  EXPECT_EQ(
+      command_with_events({"check", "--over", "hot_reads=5%,9%"}, {"1s: hot_reads=20%"}).status, 2);
+  EXPECT_EQ(command_with_events({"capacity"}, {"1s: rate=2x"}).status, 2);
+}
+
+TEST(PlayedTimeline, KeepsTheOtherEventsOfItsConfig) {
+  const TimelineJson events = result_with_events(
+      {"1s: slow node 3 2x"},
+      {"rate=100",
+       R"(events=[{"at": "1s", "slow": [4], "factor": 2}, {"at": "40s", "add_nodes": 1}])"})
+      ["metrics"]["events"];
+  ASSERT_EQ(events.size(), 2U);
+  EXPECT_TRUE(events[0]["name"].get<std::string>().contains("node 4"));
+  EXPECT_EQ(events[1]["at_s"], 40);
 }
 
 TEST(PlayedTimeline, TakesEachChallengeOfEachSystem) {

@@ -73,6 +73,8 @@ void reject_max_throughput_under_challenges(const ConfigFile& config) {
   if (throughput_need_of(config) != ThroughputNeed::unavailable ||
       !std::ranges::contains(config.requested_metrics(), kMaxThroughput))
     return;
+  // A table has that column by default, and leaves it empty.
+  if (config.first->recovery.is_timeline() && config.rank_by != kMaxThroughput) return;
   throw UsageError(
       fmt::format("{}: challenges run at the configured rate, and measure no max throughput; "
                   "`shardsim capacity` finds the highest rate at which each design holds",

@@ -226,6 +226,18 @@ class ConfigReader {
   void read_timeline_in_place_of_challenges(TopSettings& top, JsonValue& root) {
     timeline_ = read_timeline(top.timeline, root, challenges_, known_, registries_, errors_);
     if (timeline_.empty()) return;
+    const JsonValue* system = root.find("system");
+    if (system != nullptr && system->text == kLab.name) {
+      errors_.add(timeline_[0].text, kTimelineSetting,
+                  "a study of the lab has no requests or events");
+      throw UsageError(errors_.list);
+    }
+    if (const JsonValue* selected =
+            top.select != nullptr ? top.select->find("challenges") : nullptr) {
+      errors_.add(*selected, kSelectedChallenges, "a timeline replaces the challenges",
+                  "give the challenge a time, as in --at '10s: NAME'");
+      throw UsageError(errors_.list);
+    }
     timeline_challenges_ =
         challenges_for_timeline(std::exchange(challenges_, {}), root, known_, registries_);
     selects_points_ |= std::exchange(top.challenges, nullptr) != nullptr;
@@ -236,8 +248,14 @@ class ConfigReader {
   void add_point_with_timeline(Point point, StatedSettings given, const SweepValues& swept) {
     JsonValue strengths = *point_challenges_.written().find("strengths");
     for (const auto& [setting, value] : swept) {
-      if (is_within(setting, kStrengthsSetting))
-        set_value(strengths, setting.substr(kStrengthsSetting.size()), value);
+      if (!is_within(setting, kStrengthsSetting)) continue;
+      const std::string name = setting.substr(kStrengthsSetting.size() + 1);
+      set_value(strengths, "/" + name, value);
+      for (const TimelineEntry& entry : timeline_) {
+        if (entry.what.starts_with(name + "="))
+          errors_.add(entry.text, kTimelineSetting, name + " is swept too",
+                      "name its challenge in the event, without a strength");
+      }
     }
     write_timeline(point.config, timeline_, timeline_challenges_, strengths, config_, errors_);
     JsonValue texts{.kind = JsonValue::Kind::array};

@@ -17,6 +17,7 @@
 #include "sim/config/text.h"
 #include "sim/config/value_origin.h"
 #include "sim/scenario/run.h"
+#include "sim/scenario/timed_events.h"
 #include "sim/tools/config/expanding_point.h"
 #include "sim/tools/config/point_challenges.h"
 #include "sim/tools/config/point_selection.h"
@@ -63,6 +64,7 @@ class TimelineWriter {
     if (name == "rate") {
       change_rate(value);
     } else if (constexpr std::string_view kRates = "rates."; name.starts_with(kRates)) {
+      refuse_overlap(name);
       raise_rate_of(name.substr(kRates.size()), value);
     } else if (name.starts_with("crash node") || name.starts_with("slow node")) {
       add_node_fault(split_at_any_of<std::string>(entry.what, " "));
@@ -74,6 +76,7 @@ class TimelineWriter {
   }
 
   void finish(Duration first) {
+    name_other_events();
     if (run_.find("duration") == nullptr) {
       set_value(run_, "/duration", json_time(last_ + kMaxTimeToSettle));
       set_value(run_, "/recovery/ends_run", JsonValue::of_bool(true));
@@ -85,9 +88,12 @@ class TimelineWriter {
     keep_normal_history(run_, normal_.config);
   }
 
-  /// Refuses an entry that the run does not reach.
+  /// Refuses an entry that the run does not reach, or that has nothing before it to return to.
   void check_time(const TimelineEntry& entry) {
+    constexpr Duration kMinTimeBefore = std::chrono::milliseconds{100};
     entry_ = &entry;
+    if (entry.at < kMinTimeBefore)
+      refuse("a recovery is judged against the time before the event", "begin at 1s or later");
     const std::optional<Duration> duration = stated_duration();
     if (duration && entry.at >= *duration)
       refuse(fmt::format("the run ends at {}", text_of(*duration)), "set a longer duration");
@@ -102,6 +108,24 @@ class TimelineWriter {
   void refuse(const std::string& what, std::string instead = {}) const {
     errors_.add(entry_->text, kTimelineSetting, fmt::format("\"{}\": {}", entry_->text.text, what),
                 std::move(instead));
+  }
+
+  /// Two changes of one load would add up, although the later one reads like the new value.
+  void refuse_overlap(const std::string& load) {
+    const TimelineEntry* earlier = std::exchange(last_change_of_[load], entry_);
+    if (earlier != nullptr && (!earlier->lasts || earlier->at + *earlier->lasts > entry_->at))
+      refuse(fmt::format("\"{}\" has not ended by then", earlier->text.text),
+             "end that with 'for'");
+  }
+
+  /// The config's own events keep their rows, and the run must reach them.
+  void name_other_events() {
+    JsonValue endless = normal_.config;
+    set_value(endless, "/duration", json_time(stated_duration().value_or(std::chrono::hours{24})));
+    const ReadScenario read =
+        read_scenario(endless, config_.file, config_.folder, *config_.registries);
+    if (!read.report.errors.empty()) return;
+    for (const EventName& event : timed_events_of(read.scenario)) add_name(event.at, event.name);
   }
 
   /// Errors in the value then point to the entry.
@@ -206,6 +230,7 @@ class TimelineWriter {
     const auto found = std::ranges::find(challenges_, name, name_of);
     if (found == challenges_.end() || name.empty()) return refuse_unknown_event(name);
     NamedChallenge challenge = *found;
+    if (find_swept_value(challenge.changes, "/events") == nullptr) refuse_overlap(challenge.name);
     JsonValue strengths = strengths_;
     if (strength)
       set_value(strengths, "/" + name,
@@ -309,6 +334,7 @@ class TimelineWriter {
   Duration last_{};
   std::vector<RateChange> rate_changes_;
   std::map<std::string_view, const TimelineEntry*> timed_by_;
+  std::map<std::string, const TimelineEntry*> last_change_of_;
 };
 
 }  // namespace

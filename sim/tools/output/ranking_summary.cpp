@@ -313,8 +313,8 @@ class RankingWriter {
     const EventMetrics* worst = worst_event_of(r_.points[design]);
     if (worst == nullptr) return;
     append_unique(out_.metrics, kRecoveryTime);
-    add_line(worst->recovery_s == 0 ? "No event needs time to recover"
-                                    : fmt::format("Slowest recovery: {}, after \"{}\"",
+    add_line(worst->recovery_s == 0 ? "It needs no time to recover from any event"
+                                    : fmt::format("Its slowest recovery: {}, after \"{}\"",
                                                   recovery_text(*worst), worst->name));
   }
 

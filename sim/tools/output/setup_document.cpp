@@ -141,7 +141,10 @@ std::string describe_offered_load(const SetupSettings& setup) {
   if (text.empty()) text = arrival_rate_text(setup);
   const std::string duration =
       setup.scenario().challenge.on ? "" : setup.setting_as_text("/duration");
-  return text.empty() || duration.empty() ? text + duration : text + " for " + duration;
+  return text.empty() || duration.empty()
+             ? text + duration
+             : text + (setup.scenario().recovery.ends_run ? " until its events settle"
+                                                          : " for " + duration);
 }
 
 /// A design problem's placement is one of its many defaults.
