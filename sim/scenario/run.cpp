@@ -175,25 +175,32 @@ class ScenarioRun {
 
   void simulate_until_end() {
     while (simulation_.now() < end_) {
-      simulate_next_slice(end_);
+      simulate_until_next_look(end_);
       if (watch_->ends_window() || (events_ && events_->ends_run())) end_ = simulation_.now();
     }
+  }
+
+  /// The watch of the window decides only at its own looks, so that the slices change no result.
+  void simulate_until_next_look(Time latest) {
+    // The queues of a sampled run are empty between its samples.
+    const Time look = sampler_ ? latest : std::min(latest, kStart + watch_->next_look());
+    do {
+      simulate_next_slice(look);
+    } while (simulation_.now() < look && !(events_ && events_->ends_run()));
+    if (sampler_) return;
+    watch_->observe(progress());
+    if (watch_->stops_load()) clients_.stop_open_loop();
   }
 
   /// Between slices the run reports its progress and can be interrupted.
   void simulate_next_slice(Time latest) {
     const Duration slice = std::max(scenario_.duration / options_.progress_calls, Duration{1});
-    // The queues of a sampled run are empty between its samples.
-    const Time look = sampler_ ? kNever : std::min(latest, kStart + watch_->next_look());
     const Duration event_look = events_ ? events_->next_look() : Duration::max();
     const Time now = simulation_.now();
-    simulation_.run_until(std::min(
-        {latest, look, now + std::clamp(event_look - (now - kStart), Duration{0}, slice)}));
-    if (simulation_.now() - kStart >= event_look)
-      events_->observe(simulation_.now() - kStart, all_cache_reads());
+    simulation_.run_until(
+        std::min(latest, now + std::clamp(event_look - (now - kStart), Duration{0}, slice)));
     RunProgress state = progress();
-    if (simulation_.now() == look) watch_->observe(state);
-    if (watch_->stops_load()) clients_.stop_open_loop();
+    if (state.simulated >= event_look) events_->observe(state.simulated, all_cache_reads());
     state.duration = std::max(state.duration, state.simulated);
     if (options_.progress) options_.progress(state);
   }
@@ -374,7 +381,7 @@ class ScenarioRun {
     describe_metrics(input, metrics);
     if (options_.tables) result.tables = metric_tables(input);
     watch_->close_window(*system_, input.system, metrics);
-    while (watch_->needs_extra_time()) simulate_next_slice(kNever);
+    while (watch_->needs_extra_time()) simulate_until_next_look(kNever);
     if (events_)
       measured_events_ =
           events_->measured(simulation_.now() - kStart, sampler_ ? workload_ : nullptr);

@@ -108,9 +108,8 @@ TEST_F(Doubts, SweepReportsAnInterimSummaryAfterOneSeed) {
                                          said.push_back(text);
                                        }});
   ASSERT_EQ(said.size(), 1u);
-  EXPECT_NE(
-      said[0].find("Smallest cluster without saturation or errors (no SLO is set): servers 1 "),
-      std::string::npos)
+  EXPECT_NE(said[0].find("Smallest cluster without saturation or errors (no SLO is set): cores 1 "),
+            std::string::npos)
       << said[0];
   EXPECT_GT(config.replications, 1u);
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/records/whole_file.h"
+#include "sim/scenario/run.h"
 #include "sim/scenario/timed_events.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/cli/config_commands.h"
@@ -69,6 +70,17 @@ TEST(PlayedTimeline, EventsDependOnNeitherTheIntervalNorTheLengthOfTheRun) {
   EXPECT_GT(event["recovery_s"], 1);
   EXPECT_EQ(first_event({"metrics.interval=20ms"}), event);
   EXPECT_EQ(first_event({"duration=20s"}), event);
+}
+
+TEST(WatchOfARun, DecidesTheSameHoweverOftenProgressIsReported) {
+  for (const char* rate : {"rate=3500", "rate=20k"}) {
+    const ConfigFile config =
+        config_from_text(kSevenNodes, "c.json",
+                         {.set = {rate, R"(challenge={"window": "2s"})"}, .seed = {}}, built_in());
+    EXPECT_EQ(run_scenario(*config.first, {.progress_calls = 1}).metrics,
+              run_scenario(*config.first, {.progress_calls = 5000}).metrics)
+        << rate;
+  }
 }
 
 TEST(PlayedTimeline, ALastingOverloadHasItsDemandAndNeverRecovers) {

@@ -57,7 +57,7 @@ class Shortcuts(CommandTest):
         self.assertEqual(full_runs, [{"peak"}, {"normal", "peak", "night"}])
         text = self.words("capacity", problem, "--fewest-nodes", "--quick", "--design=plain", cores=4, rate=14000)
         self.assertIn('limited by CPU in "peak" (estimate)', text)
-        self.assertNotIn("minimum", text)
+        self.assertNotIn("no headroom", text)
 
     def test_quick_sizing_gives_up_on_a_hot_key(self):
         design = self.sized(PROBLEM, "--quick", status=3, **FOUR_CORES)

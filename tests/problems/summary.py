@@ -70,27 +70,26 @@ class Values(SummaryTest):
 
     def test_recovery_lasts_as_long_as_the_outage(self):
         brief = self.stored(events=[{"at": "3s", "crash": [0], "for": "3s"}], clients={"timeout": "50ms", "retries": 0})
-        self.assertAlmostEqual(brief["summary"]["recovery_s"], 3, delta=1)  # the timeline's interval
+        self.assertAlmostEqual(brief["summary"]["recovery_s"], 3, delta=0.2)
         self.assertNotIn("recovery_s", brief["bounds"])
         lasting = self.stored(events=[{"at": "3s", "crash": [0]}], clients={"timeout": "50ms", "retries": 0})
-        self.assertEqual([lasting["summary"]["recovery_s"], lasting["bounds"]["recovery_s"]], [8, "at_least"])
+        self.assertEqual([lasting["summary"]["recovery_s"], lasting["bounds"]["recovery_s"]], [None, "unbounded"])
 
     def test_outage_whose_requests_have_not_yet_timed_out_has_not_ended(self):
         result = self.stored(events=[{"at": "10s", "crash": [0]}], clients={"timeout": "5s"}, **UNDETECTED)
-        self.assertEqual([result["bounds"]["worst_p99_us"], result["bounds"]["recovery_s"]], ["unbounded", "at_least"])
+        self.assertEqual([result["bounds"]["worst_p99_us"], result["bounds"]["recovery_s"]], ["at_least", "unbounded"])
 
     def test_worst_p99_of_an_overload_is_that_of_its_last_requests(self):
         # Each node gets 2 s of work per second for 3 s, so its last requests wait for 3 s.
         steps = [["0s", 600], ["3s", round(2 * 6 / REQUEST_S)], ["6s", 60]]
-        text = self.say("run", PLAIN, "--out=r", clients={"timeout": "20s"},
-                        **{"workload.arrivals.rate": steps, "cluster.node.queue": 100000})
-        overload = next(line for line in text.splitlines() if line.strip().startswith("rate:"))
-        self.assert_within(float(overload.split()[4].removesuffix("s")), 3, 0.15)
+        result = self.stored(clients={"timeout": "20s"},
+                             **{"workload.arrivals.rate": steps, "cluster.node.queue": 100000})
+        self.assert_within(result["metrics"]["events"][0]["worst_p99_us"], 3e6, 0.15)
 
     def test_brief_last_interval_shows_no_recovery(self):
         slow = [{"at": "3s", "slow": [0], "factor": 100, "for": "20s"}]
         result = self.stored(rate=30, duration="11.01s", events=slow, clients={"timeout": "20s"})
-        self.assertEqual(result["bounds"]["recovery_s"], "at_least")
+        self.assertEqual(result["bounds"]["recovery_s"], "unbounded")
 
     def test_skewed_overload_is_not_blamed_on_all_nodes(self):
         text = self.say("run", PLAIN, "--out=r", rate=5500, strategy="ring", vnodes=1)

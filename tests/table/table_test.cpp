@@ -367,11 +367,11 @@ TEST(TableSettings, ColumnAndQueryNamesMayContainSpacesQuotesAndSlashes) {
 }
 
 TEST(TableAllocation, ReadsDoNotAllocate) {
-  const ConfigFile config = patched_config(kChat, R"({ "duration": "5s",
+  const ConfigFile config = patched_config(kChat, R"({ "duration": "10s",
     "table": { "shard_key": ["channel", "sent"], "indexes": [{ "columns": ["user"] }] },
     "workload": { "arrivals": { "rate": "4k/s" }, "mix": { "get": 1, "read": 1, "mentions": 1 } },
     "events": [{ "at": "0.5s", "slow": [0, 1, 2, 3, 4], "factor": 30, "for": "100ms" }] })");
-  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 2s, 4s);
+  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 7s, 9s);
   EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
 }

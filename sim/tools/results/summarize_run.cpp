@@ -71,6 +71,9 @@ std::shared_ptr<const ResultSummary> summarize_run(const RunRecord& run, std::st
   summary.set(SummaryField::fullest_node,
               {metrics.value_or(kFullestNodeBytes, metrics[kMaxStoredBytes])});
   summarize_move_time(metrics, summary);
+  // Requests that are still in flight count with their age.
+  if (std::isinf(summary[SummaryField::recovery]))
+    summary.set(SummaryField::worst_p99, {summary[SummaryField::worst_p99]}, ValueBound::at_least);
   const auto settings = nlohmann::ordered_json::parse(config);
   if (const auto nodes = "/cluster/nodes"_json_pointer; settings.contains(nodes))
     summary.set(SummaryField::nodes, {number_of_json(settings[nodes]).value_or(NAN)});

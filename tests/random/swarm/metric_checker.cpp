@@ -36,6 +36,9 @@ nlohmann::ordered_json metrics_without_waits(const std::string& metrics) {
   nlohmann::ordered_json all = nlohmann::ordered_json::parse(metrics);
   all.erase("waits");
   all.at("timeline").erase("failed_by_cause");
+  // These are counted by their cause too.
+  for (nlohmann::ordered_json& event : all.at("events")) event.erase("errors");
+  if (all.contains("/recovery/before"_json_pointer)) all["recovery"]["before"].erase("errors");
   return all;
 }
 

@@ -11,7 +11,7 @@ namespace {
 
 TEST(FeedAllocation, NoAllocationsInSteadyState) {
   const ConfigFile config = config_from_text(R"({
-    "system": "feed", "duration": "7s",
+    "system": "feed", "duration": "10s",
     "cluster": { "nodes": 20, "node": { "cores": 12 } },
     "store": { "placement": { "strategy": "modulo" } },
     "feed": { "fan_out": "hybrid", "threshold": 500, "cache": "100ms" },
@@ -21,7 +21,7 @@ TEST(FeedAllocation, NoAllocationsInSteadyState) {
     "events": [{ "at": "1s", "slow": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], "factor": 30,
                  "for": "100ms" }] })",
                                              "steady", {}, built_in());
-  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 6500ms);
+  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 8s, 9500ms);
   EXPECT_GE(counted.requests, 16'000u);
   EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);

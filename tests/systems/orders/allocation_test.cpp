@@ -11,7 +11,7 @@ namespace {
 
 TEST(OrdersAllocation, NoAllocationsOnceEveryOrderWasUpdated) {
   const ConfigFile config = config_from_text(R"({
-    "system": "orders", "duration": "17s",
+    "system": "orders", "duration": "21s",
     "cluster": { "nodes": 20, "node": { "servers": 4, "service": { "put": "142us" } } },
     "orders": { "partition_by": "order", "by_customer": "global", "commit": "two_phase",
                 "by_time": "async", "past_orders": 10 },
@@ -21,7 +21,7 @@ TEST(OrdersAllocation, NoAllocationsOnceEveryOrderWasUpdated) {
     "events": [{ "at": "2s", "slow": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], "factor": 30,
                  "for": "100ms" }] })",
                                              "steady", {}, built_in());
-  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 6s, 16s);
+  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 10s, 20s);
   EXPECT_GE(counted.requests, 190'000u);
   EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);

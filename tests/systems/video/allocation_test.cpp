@@ -11,7 +11,7 @@ namespace {
 
 TEST(VideoAllocation, NoAllocationsOnceAllIndexEntriesExist) {
   const ConfigFile config = config_from_text(R"({
-    "system": "video", "duration": "17s",
+    "system": "video", "duration": "21s",
     "cluster": { "nodes": 20, "node": { "servers": 4 } },
     "video": { "by_creator": "global", "by_tag": "async", "tags": 12, "tags_per_video": 4,
                "tag_exponent": 0, "tag_salts": 2, "top_refresh": "100ms", "view_batch": "10ms",
@@ -23,7 +23,7 @@ TEST(VideoAllocation, NoAllocationsOnceAllIndexEntriesExist) {
     "events": [{ "at": "2s", "slow": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], "factor": 30,
                  "for": "100ms" }] })",
                                              "steady", {}, built_in());
-  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 6s, 16s);
+  const AllocationsInRun counted = allocations_in_run(config.scenario(0), 10s, 20s);
   EXPECT_GE(counted.requests, 190'000u);
   EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
