@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "sim/cluster/read_guarantees.h"
 #include "sim/config/readable.h"
 #include "sim/scenario/time_scales.h"
 
@@ -74,6 +75,9 @@ std::vector<EventName> timed_events_of(const Scenario& scenario) {
       by_time[at + *lasts].push_back("end of " + name);
   };
   for (const EventConfig& event : scenario.events) {
+    // Such a cell is the same as that of normal load.
+    if (!event.flush_caches.empty() && !scenario.system_part<ReadGuarantees>().may_cache_reads())
+      continue;
     const bool can_end = !event.changes_membership() && event.flush_caches.empty() &&
                          event.restore.empty() && event.resize.empty();
     add(event.at, can_end ? event.lasting : std::nullopt, event_action_text(event));

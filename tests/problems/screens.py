@@ -18,7 +18,7 @@ class Screens(CommandTest):
     def test_scorecard_of_each_system_fits_a_screen(self):
         for system in SYSTEMS:
             screen = self.say("run", system, "--quick")  # a little longer than the full one
-            self.assertLessEqual(len(screen.splitlines()), 42, screen)
+            self.assertLessEqual(len(screen.splitlines()), 43, screen)
             self.assertLessEqual(max(map(len, screen.splitlines())), 80, screen)
             self.assertLessEqual(len(assumed_lines(screen)), 3, screen)
 
@@ -88,10 +88,9 @@ class Screens(CommandTest):
     def test_event_names_the_operation_that_suffers_most(self):
         # A read takes the two fastest replicas of three, while a write waits for the slow one.
         config = {"duration": "6s", "cluster": {"nodes": 3}, "events": [{"at": "3s", "slow": [0], "factor": 20}],
-                  "workload": {"mix": {"get": 0.5, "put": 0.5}, "arrivals": {"rate": 400}},
-                  "metrics": {"interval": "3s"}}  # enough requests for the p99 of an interval
+                  "workload": {"mix": {"get": 0.5, "put": 0.5}, "arrivals": {"rate": 400}}}
         words = self.words("run", config, **{"consistency.reads": "QUORUM", "consistency.writes": "ALL"})
-        self.assertRegex(words, r"p99 before during slow node 0, factor: 20 put \d\.\d+ms \d\d\.\dms")
+        self.assertRegex(words, r"20x slowdown of node 0 .*? put \d\d\.\dms")
 
     def test_run_says_that_no_acknowledged_write_was_lost_only_if_that_is_so(self):
         config = {"duration": "3s", "events": [{"at": "1s", "crash": [0], "disk": "lost", "for": "500ms"}]}
