@@ -144,7 +144,7 @@ class FrontCache final : public Mitigation {
 
   struct Cache {
     LruCache entries;
-    std::uint32_t losses{};  ///< CacheMachines::loss_count() that `entries` reflects
+    std::uint32_t losses{};                     ///< the crashes and flushes that `entries` reflects
     std::optional<Time> filling_since{kStart};  ///< empty for a warm cache
   };
 
@@ -152,10 +152,12 @@ class FrontCache final : public Mitigation {
   LruCache& entries_of(std::uint32_t number) {
     Cache& cache = caches_[number];
     const CacheMachines* const machines = tier_.machines();
-    if (machines != nullptr && machines->loss_count(number) != cache.losses) {
+    const Cluster::CacheFlushes& flushes = tier_.cluster().cache_flushes();
+    const std::uint32_t losses = machines != nullptr ? machines->loss_count(number) : flushes.count;
+    if (losses != cache.losses) {
       cache.entries.clear();
-      cache.losses = machines->loss_count(number);
-      cache.filling_since = machines->emptied_at(number);
+      cache.losses = losses;
+      cache.filling_since = machines != nullptr ? machines->emptied_at(number) : flushes.last;
     }
     return cache.entries;
   }

@@ -102,7 +102,7 @@ LruCache& NodeFetchCache::cache_of(NodeId node) {
   const std::size_t index = node.index() % kFirstRouterId;
   while (index >= nodes_.size()) nodes_.push_back({empty_cache()});
   OfNode& own = nodes_[index];
-  if (const std::uint32_t now = cluster_[node].incarnation() + cluster_.node_cache_flushes();
+  if (const std::uint32_t now = cluster_[node].incarnation() + cluster_.cache_flushes().count;
       own.losses != now)
     own = {empty_cache(), now};
   return own.cache;

@@ -151,6 +151,7 @@ NodeId Cluster::add_node(std::uint32_t vacated) {
   node_faults_.add_node();
   by_operation_.add_node();
   is_out_of_service_.push_back(0);
+  planned_stops_.emplace_back();
   silent_since_.push_back(kStart);
   suspected_from_.push_back(kNever);
   left_at_.push_back(kNever);
@@ -236,6 +237,19 @@ void Cluster::set_out_of_service(NodeId id, bool is_out) {
   if (is_out == is_out_of_service(id)) return;
   is_out_of_service_[id.index()] = is_out ? 1 : 0;
   silent_ = is_out ? silent_ + 1 : silent_ - 1;
+}
+
+void Cluster::begin_planned_stop(NodeId id) {
+  ++silent_;
+  ++planned_stops_[id.index()].open;
+  if (condition(id).is_unresponsive()) return;  // it announces nothing
+  planned_stops_[id.index()].incarnation = nodes_[id.index()]->incarnation();
+  silent_since_[id.index()] = simulation_.now();
+}
+
+void Cluster::end_planned_stop(NodeId id) {
+  --silent_;
+  --planned_stops_[id.index()].open;
 }
 
 DetectionTally Cluster::failure_detection_tally() const {

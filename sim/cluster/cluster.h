@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -105,9 +106,15 @@ class Cluster {
   CacheMachines* caches() const { return caches_.get(); }
   /// The reads of all front caches that the timeline has yet to record.
   CacheReads& unrecorded_cache_reads() { return unrecorded_cache_reads_; }
-  /// Empties the caches that a system keeps on its coordinators, which watch the count.
-  void flush_node_caches() { ++node_cache_flushes_; }
-  std::uint32_t node_cache_flushes() const { return node_cache_flushes_; }
+  /// Empties the free caches and those on coordinators, which watch the count.
+  void flush_caches_without_machines() {
+    cache_flushes_ = {cache_flushes_.count + 1, simulation_.now()};
+  }
+  struct CacheFlushes {
+    std::uint32_t count{};
+    Time last{};
+  };
+  const CacheFlushes& cache_flushes() const { return cache_flushes_; }
 
   /// Adds a node to the cluster with the next unused NodeId. Unless the config lists its rack, it
   /// takes that of the ID which is lower by `vacated`, the number of newest nodes that have left.
@@ -160,8 +167,18 @@ class Cluster {
   void set_out_of_service(NodeId id, bool is_out);
   bool is_out_of_service(NodeId id) const { return is_out_of_service_[id.index()] != 0; }
 
-  /// Whether no node is unresponsive or out of service and there is no network partition, so all
-  /// are believed up.
+  /// Marks a node down at once, since it announces its stop. It finishes its requests until it
+  /// crashes.
+  void begin_planned_stop(NodeId id);
+  void end_planned_stop(NodeId id);
+  bool is_stopping(NodeId id) const { return silent_ > 0 && planned_stops_[id.index()].open > 0; }
+  /// Whether the node has announced the end of this incarnation, or of a later one.
+  bool has_announced_stop(NodeId id, std::uint32_t incarnation) const {
+    return planned_stops_[id.index()].incarnation >= incarnation;
+  }
+
+  /// Whether no node is unresponsive, stopping or out of service and there is no network partition,
+  /// so all are believed up.
   bool all_nodes_reachable() const { return silent_ == 0 && !network_.has_partition(); }
 
   /// Whether the cluster believes a node to be up. False once the failure detector has noticed that
@@ -169,7 +186,7 @@ class Cluster {
   bool is_believed_up(NodeId id) const {
     if (all_nodes_reachable()) [[likely]]
       return true;
-    if (is_out_of_service(id)) return false;
+    if (is_out_of_service(id) || is_stopping(id)) return false;
     if (nodes_[id.index()]->is_up() && !network_.has_partition()) [[likely]]
       return true;
     return simulation_.now() < suspected_from_[id.index()];
@@ -223,7 +240,12 @@ class Cluster {
   Nodes nodes_;
   NodeFaults node_faults_;
   FailureDetector detector_;
-  std::uint32_t silent_{};  ///< unresponsive nodes plus nodes that are out of service
+  std::uint32_t silent_{};  ///< unresponsive nodes, plus those stopping or out of service
+  struct PlannedStops {
+    std::uint32_t open{};
+    std::optional<std::uint32_t> incarnation{};  ///< at the last announcement
+  };
+  std::vector<PlannedStops> planned_stops_;
   std::vector<char> is_out_of_service_;
   std::vector<Time> silent_since_;
   std::vector<Time> suspected_from_;  ///< by node: when it is marked down; kNever while responsive
@@ -245,7 +267,7 @@ class Cluster {
   std::unique_ptr<CacheMachines> caches_;
   const Nodes* cache_nodes_{};
   CacheReads unrecorded_cache_reads_{};
-  std::uint32_t node_cache_flushes_{};
+  CacheFlushes cache_flushes_{};
 };
 
 }  // namespace shardsim

@@ -33,7 +33,7 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text,
        {"zone", topology_config.zones},
        {"rack", topology_config.racks}}};
   std::array<std::uint32_t, 3> index{};
-  std::size_t depth = 0;
+  std::size_t depth = topology_config.regions == 1 && text.starts_with("zone") ? 1 : 0;
   std::string_view rest = text;
   while (!rest.empty() && depth < 3) {
     const std::string_view part = rest.substr(0, rest.find('/'));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cmath>
 #include <string_view>
 
@@ -64,6 +65,22 @@ void describe_node_list_setting(Fields& f, std::span<const std::string> node_nam
   }
 }
 
+void describe_restart(Fields& f, EventConfig& event, std::span<const std::string> node_names) {
+  f.field("restart", event.restart,
+          "Nodes that restart as planned, one after the other, or [\"all\"]. Each hands over its "
+          "leaders, and gets no requests for the time in `for`, by default 10s.");
+  f.field("wait", event.restart_wait, "Time from one node's return to the next one's restart.",
+          {Duration{1}, std::chrono::hours{24}});
+  if (event.restart.empty()) return f.without_effect("wait", "no node restarts (./restart)");
+  if (!event.lasting) event.lasting = std::chrono::seconds{10};
+  resolve_node_names(event.restart, node_names);
+  for (const std::string& node : event.restart) {
+    if (is_node_number(node) || (node == EventConfig::kAllNodes && event.restart.size() == 1))
+      continue;
+    f.objection("restart", fmt::format(R"("{}" is no node; numbers from 0, or only "all")", node));
+  }
+}
+
 }  // namespace
 
 void PartitionConfig::describe(Fields& f) {
@@ -96,6 +113,7 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   f.field("crash_fullest", crash_fullest,
           "Crashes the node that stores the most data at that time, unless `crash` names nodes.");
   if (!crash.empty()) f.without_effect("crash_fullest", "the event names its nodes (./crash)");
+  describe_restart(f, *this, node_names);
   f.field("outage", outage,
           "Regions, zones or racks whose nodes and caches all crash, as in [\"region0/zone1\"].");
   f.choice("disk", disk, kDisks, "Whether stored data survives the crash or outage.");
@@ -129,7 +147,7 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
           "Caches of /store/caches that crash and return empty: their numbers, or [\"all\"].");
   f.field("flush_caches", flush_caches,
           "Caches of /store/caches that lose their entries: their numbers, or [\"all\"], which "
-          "also empties the caches on nodes.");
+          "also empties free caches and those on nodes.");
   for (const std::string& cache : caches()) {
     if (cache == kAllCaches || is_node_number(cache)) continue;
     f.objection(crash_caches.empty() ? "flush_caches" : "crash_caches",
@@ -142,15 +160,16 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
                     (crash_leader ? 1 : 0) + (outage.empty() ? 0 : 1) + (pause.empty() ? 0 : 1) +
                     (slow.empty() ? 0 : 1) + (cut_off.empty() ? 0 : 1) + (has_partition ? 1 : 0) +
                     (loss ? 1 : 0) + (restore.empty() ? 0 : 1) + (resize.empty() ? 0 : 1) +
-                    (crash_caches.empty() ? 0 : 1) + (flush_caches.empty() ? 0 : 1);
+                    (crash_caches.empty() ? 0 : 1) + (flush_caches.empty() ? 0 : 1) +
+                    (restart.empty() ? 0 : 1);
   if (kinds != 1) {
     f.objection(
-        "at",
-        fmt::format(
-            "an event does one thing, this one {}; one of add_nodes, remove, remove_random, "
-            "crash, crash_fullest, crash_leader, outage, pause, slow, cut_off, partition, loss, "
-            "restore, resize, crash_caches or flush_caches",
-            kinds == 0 ? "does nothing" : fmt::format("does {}", kinds)));
+        "at", fmt::format(
+                  "an event does one thing, this one {}; one of add_nodes, remove, remove_random, "
+                  "crash, crash_fullest, crash_leader, restart, outage, pause, slow, cut_off, "
+                  "partition, loss, "
+                  "restore, resize, crash_caches or flush_caches",
+                  kinds == 0 ? "does nothing" : fmt::format("does {}", kinds)));
   }
   if (!slow.empty() && !factor) {
     f.objection("slow", "a slow node needs a \"factor\", e.g. 10 for ten times longer");
@@ -183,6 +202,41 @@ void EventConfig::resolve_percentages(std::uint32_t cluster_nodes, std::uint32_t
   };
   if (add_percent) add_nodes = nodes_in(*add_percent);
   if (remove_percent) remove_random = nodes_in(*remove_percent);
+}
+
+Duration EventConfig::time_of_restart(std::size_t turn) const {
+  // The limit is beyond any run, and keeps the sum from overflowing.
+  constexpr double kLatestNs = 1e18;
+  const double turn_ns = static_cast<double>(lasting.value_or(Duration{0}).count()) +
+                         static_cast<double>(restart_wait.count());
+  return at + Duration{std::llround(std::min(static_cast<double>(turn) * turn_ns, kLatestNs))};
+}
+
+std::optional<Duration> EventConfig::length() const {
+  return restarted.empty() ? lasting : time_of_restart(restarted.size()) - restart_wait - at;
+}
+
+void resolve_restarts(std::vector<EventConfig>& events, std::uint32_t cluster_nodes) {
+  for (EventConfig& event : events) {
+    event.restarted.clear();
+    if (!std::ranges::contains(event.restart, EventConfig::kAllNodes)) {
+      for (const std::string& node : event.restart) {
+        if (is_node_number(node))
+          event.restarted.push_back(text_as_number<std::uint32_t>(node).value_or(0));
+      }
+      continue;
+    }
+    std::uint32_t nodes = cluster_nodes;
+    std::vector<std::uint32_t> removed;
+    for (const EventConfig& earlier : events) {
+      if (earlier.at >= event.at) continue;
+      nodes += earlier.add_nodes.value_or(0);
+      removed.append_range(earlier.remove);
+    }
+    for (std::uint32_t node = 0; node < nodes; ++node) {
+      if (!std::ranges::contains(removed, node)) event.restarted.push_back(node);
+    }
+  }
 }
 
 void FaultConfig::describe(Fields& f) {
@@ -230,6 +284,7 @@ class FaultConfigValidator {
     if (event_config.at >= duration_)
       report_error("at", "the run has ended by then; before /duration");
     check_nodes("crash", event_config.crash);
+    check_nodes("restart", event_config.restarted);
     check_nodes("pause", event_config.pause);
     check_nodes("slow", event_config.slow);
     check_nodes("cut_off", event_config.cut_off);

@@ -62,7 +62,15 @@ struct EventConfig {
   std::optional<double> add_percent{};
   std::optional<double> remove_percent{};
   bool crash_fullest{};  ///< crashes the node that stores the most, unless `crash` names nodes
+  std::vector<std::string> restart{};      ///< numbers of nodes, or kAllNodes
+  Duration restart_wait{5'000'000'000};    ///< from one node's return to the next one's restart
+  std::vector<std::uint32_t> restarted{};  ///< `restart` as numbers; see resolve_restarts()
   static constexpr std::string_view kAllCaches = "all";
+  static constexpr std::string_view kAllNodes = "all";
+  /// When the restart of restarted[turn] begins.
+  Duration time_of_restart(std::size_t turn) const;
+  /// The time until the fault, or the last restart, ends; nullopt if it has no duration.
+  std::optional<Duration> length() const;
   bool flushes_all_caches() const { return std::ranges::contains(flush_caches, kAllCaches); }
   /// The caches that the event crashes or flushes.
   const std::vector<std::string>& caches() const {
@@ -73,7 +81,8 @@ struct EventConfig {
     return !crash.empty() || crash_fullest || crash_leader || !outage.empty();
   }
   bool makes_nodes_unreachable() const {
-    return crashes_nodes() || !pause.empty() || !cut_off.empty() || has_partition;
+    return crashes_nodes() || !restart.empty() || !pause.empty() || !cut_off.empty() ||
+           has_partition;
   }
   bool changes_membership() const { return add_nodes || remove_random || !remove.empty(); }
   /// Turns percentages into the nearest number of whole shards, and at least one.
@@ -81,6 +90,10 @@ struct EventConfig {
   /// Describes the event's settings. A config may refer to the first nodes by `node_names`.
   void describe(Fields& f, std::span<const std::string> node_names = {});
 };
+
+/// Sets EventConfig::restarted. "all" are the nodes that have joined by then, and that no `remove`
+/// names.
+void resolve_restarts(std::vector<EventConfig>& events, std::uint32_t cluster_nodes);
 
 /// The unit that a random fault affects, and the failure mode.
 enum class FaultScope : std::uint8_t { node, rack, zone, region };

@@ -1,6 +1,7 @@
 #include "sim/cluster/incidents.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <utility>
 
@@ -126,7 +127,13 @@ void Incidents::start() {
   std::vector<const EventConfig*> events;
   for (const EventConfig& e : setup_.events) events.push_back(&e);
   std::ranges::stable_sort(events, {}, [](const EventConfig* e) { return e->at; });
-  for (const EventConfig* e : events) run_scheduled_event(e);
+  for (const EventConfig* e : events) {
+    if (e->restart.empty()) {
+      run_scheduled_event(e);
+    } else {
+      restart_in_turn(e);
+    }
+  }
   const auto faults = static_cast<std::uint16_t>(setup_.faults.size());
   for (std::uint16_t i = 0; i < faults; ++i) {
     const std::uint32_t n = failure_domain_count(setup_.faults[i].of);
@@ -150,6 +157,23 @@ Process Incidents::run_scheduled_event(const EventConfig* event) {
   if (!e.lasting) co_return;
   co_await simulation().delay(*e.lasting);
   end_event_faults(e, fault, affected);
+}
+
+Process Incidents::restart_in_turn(const EventConfig* event) {
+  constexpr Duration kMaxDrainTime = std::chrono::seconds{1};
+  const Duration downtime = event->lasting.value_or(Duration{0});
+  const Duration drain_time = std::min(kMaxDrainTime, downtime / 2);
+  for (std::size_t turn = 0; turn < event->restarted.size(); ++turn) {
+    const NodeId node{event->restarted[turn]};
+    co_await simulation().until(kStart + event->time_of_restart(turn));
+    cluster_.begin_planned_stop(node);
+    co_await simulation().delay(drain_time);
+    const FaultId fault = next_fault_id();
+    inject_fault({node}, NodeFault::crash, fault, 1, Disk::kept);
+    co_await simulation().delay(downtime - drain_time);
+    cluster_.end_planned_stop(node);
+    cluster_.end_fault(node, fault);
+  }
 }
 
 void Incidents::decommission_nodes(const std::vector<NodeId>& nodes) {
@@ -243,7 +267,7 @@ std::vector<NodeId> Incidents::affected_nodes(const EventConfig& event_config) c
 }
 
 void Incidents::begin_cache_faults(const EventConfig& event_config, FaultId fault) {
-  if (event_config.flushes_all_caches()) cluster_.flush_node_caches();
+  if (event_config.flushes_all_caches()) cluster_.flush_caches_without_machines();
   CacheMachines* const caches = cluster_.caches();
   if (caches == nullptr) return;
   inject_cache_fault(parse_node_group(event_config.outage, cluster_.config().topology),

@@ -89,6 +89,7 @@ class Incidents {
 
  private:
   Process run_scheduled_event(const EventConfig* event);
+  Process restart_in_turn(const EventConfig* event);
   void begin_event_faults(const EventConfig& event_config, FaultId fault);
   void end_event_faults(const EventConfig& event_config, FaultId fault,
                         const std::vector<NodeId>& affected);

@@ -125,15 +125,19 @@ std::string cost_share_metric(std::string_view cost) {
 
 void describe_demand(const Demand& demand, MetricSink& sink) {
   describe_peak_demand(demand, sink);
-  sink.object_if(demand.peak_load.rate_per_s > 0, "peak_load",
-                 "Present only if the rate varies. The demand is then that at its highest.", [&] {
-                   sink.number("rate_per_s", demand.peak_load.rate_per_s, "That rate.");
-                   sink.called("the peak rate", "peak rate");
-                   sink.number("length_s", demand.peak_load.lasts_s,
-                               "How long it lasts: a step, a mean burst, or half of a cycle.",
-                               kLatency);
-                   sink.called("the length of the peak", "peak length");
-                 });
+  sink.object_if(
+      demand.peak_load.rate_per_s > 0, "peak_load",
+      "Present only if the rate varies, or an event raises the demand. The demand is then that at "
+      "its highest.",
+      [&] {
+        sink.number("rate_per_s", demand.peak_load.rate_per_s, "That rate.");
+        sink.called("the peak rate", "peak rate");
+        sink.number(
+            "length_s", demand.peak_load.lasts_s,
+            "How long it lasts: a step, a mean burst, half of a cycle, or up to the next event.",
+            kLatency);
+        sink.called("the length of the peak", "peak length");
+      });
   sink.number("max_over_mean", demand.imbalance,
               "The max_over_mean of hotspot.serving_nodes, or else of hotspot.node.", kAtLeastOne);
   sink.called("the load imbalance (max/mean)", "demand max/mean");

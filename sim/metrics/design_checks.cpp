@@ -68,8 +68,10 @@ double error_rate_without_own_bounds(const Measurement& seen, const Goal& goal) 
 /// Sets the rejections of a deliberate rate limit apart from the other errors.
 FailedCheck describe_error_rate(const Measurement& seen, const Goal& goal, double rate) {
   if (!(seen.rate_limited > 0)) {
-    return {.brief = two_digit_percent(rate) + " errors",
-            .reason = two_digit_percent(rate) + " of the requests fail"};
+    return {
+        .brief = two_digit_percent(rate) + " errors",
+        .reason = two_digit_percent(rate) + " of the requests fail" +
+                  (seen.event_of_errors.empty() ? "" : " after \"" + seen.event_of_errors + '"')};
   }
   const double others = seen.error_rate - seen.rate_limited;
   const bool has_bound = std::ranges::any_of(goal.slo, bounds_all_errors);

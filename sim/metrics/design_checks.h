@@ -78,6 +78,7 @@ struct Measurement {
   double keys_lost{};  ///< a share
   std::vector<LostData> losses{};
   double error_rate{};
+  std::string event_of_errors{};  ///< set if that is the error rate in one event's interval
   /// The part of `error_rate` that `key_rate_limit` has rejected; unknown without that limit.
   double rate_limited{kUnknown};
   std::vector<OperationErrors> operations{};

@@ -7,7 +7,6 @@
 
 #include "sim/config/json_text.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/metrics/recorder.h"
 
 namespace shardsim {
 
@@ -41,7 +40,21 @@ void describe_one_event(const EventMetrics& event, MetricSink& sink) {
                    sink.number("peak", event.peak_backlog, "Its highest level.");
                    sink.flag("is_in_seconds", event.is_backlog_in_seconds,
                              "Whether that level is a lag, rather than a count.");
+                   sink.numbers("at_s", event.backlog_times_s,
+                                "The times at which it was read, until it was back.");
+                   sink.numbers("levels", event.backlog_levels, "Its level at each of them.");
                  });
+  sink.number("judged_s", event.judged_s,
+              "The length of the event's interval, which must meet the SLO by itself; null if it "
+              "begins in the warm-up.");
+  sink.list("judged",
+            std::vector<std::pair<std::string, double>>{event.judged_values.begin(),
+                                                        event.judged_values.end()},
+            "The error rate, and the SLO's latencies and error rates, in that interval.",
+            [&](const std::pair<std::string, double>& judged) {
+              sink.text("metric", judged.first, "The metric's JSON pointer.");
+              sink.number("value", judged.second, "Its value in its own unit.", kLatency);
+            });
   sink.number("recovery_s", event.recovery_s,
               "The time until the SLO and the error bound hold again, and backlogs and hit ratios "
               "are back; infinite if the run ends before.",
@@ -64,6 +77,9 @@ EventMetrics event_from_json(const nlohmann::ordered_json& json) {
   };
   const nlohmann::ordered_json backlog =
       json.contains("backlog") ? json["backlog"] : nlohmann::ordered_json{};
+  Numbers judged_values;
+  for (const auto& judged : json.value("judged", nlohmann::ordered_json::array()))
+    judged_values[text(judged, "metric")] = number(judged, "value");
   return {.name = text(json, "name"),
           .at_s = number(json, "at_s"),
           .errors = number(json, "errors"),
@@ -75,6 +91,8 @@ EventMetrics event_from_json(const nlohmann::ordered_json& json) {
           .peak_backlog = number(backlog, "peak"),
           .is_backlog_in_seconds = flag(backlog, "is_in_seconds"),
           .min_hit_ratio = number(json, "min_hit_fraction"),
+          .judged_s = number(json, "judged_s"),
+          .judged_values = std::move(judged_values),
           .recovery_s = number(json, "recovery_s"),
           .later_miss_s = number(json, "later_miss_s")};
 }
@@ -87,30 +105,12 @@ const EventMetrics& RunEvents::worst() const {
   });
 }
 
-double p99_recovery_s(const Recorder& recorder, Time shift) {
-  const Timeline& timeline = recorder.timeline();
-  const Duration interval = timeline.interval_duration();
-  const auto first = static_cast<std::size_t>((shift - kStart) / interval);
-  const std::size_t end =
-      std::min(timeline.interval_count(),
-               static_cast<std::size_t>((recorder.run_end_time() - kStart) / interval));
-  const std::optional<Duration> before = timeline.percentile(0, first, 0.99);
-  if (!before || *before == kForever || first >= end) return kUnknown;
-  for (std::size_t row = end; row > first; --row) {
-    if (timeline.percentile(row - 1, row, 0.99).value_or(Duration{0}) <= 2 * *before) continue;
-    if (row == end) return kInfinite;
-    return seconds(kStart + interval * static_cast<std::int64_t>(row) - shift);
-  }
-  return 0;
-}
-
 void describe_events(const RunEvents& run, MetricSink& sink) {
   sink.list("events", run.events,
             "Each change of the cluster or the load, with the time up to the next one.",
             [&](const EventMetrics& event) { describe_one_event(event, sink); });
   sink.object_if(
-      !run.events.empty() || run.shift_p99_s, "recovery",
-      "All events together; present only if there are any.", [&] {
+      !run.events.empty(), "recovery", "All events together; present only if there are any.", [&] {
         double worst_p99_us = kUnknown;
         for (const EventMetrics& event : run.events)
           worst_p99_us = std::fmax(worst_p99_us, event.worst_p99_us);
@@ -119,11 +119,10 @@ void describe_events(const RunEvents& run, MetricSink& sink) {
         sink.called("the longest time to recover", "recovery");
         sink.number("worst_p99_us", worst_p99_us, "Their highest worst_p99_us.", kLatency);
         sink.called("the worst p99 of an event", "worst p99");
-        sink.number("p99_s", run.shift_p99_s.value_or(kUnknown),
-                    "With /video/rising: the time from its start until the p99 of every timeline "
-                    "interval is at "
-                    "most twice that before; infinite if it is still higher at the end of the run.",
-                    kLatency);
+        const auto shift =
+            std::ranges::find(run.events, run.shift_at_s.value_or(kUnknown), &EventMetrics::at_s);
+        sink.number("p99_s", shift == run.events.end() ? kUnknown : shift->recovery_s,
+                    "With /video/rising: the recovery_s of that event.", kLatency);
         sink.called("the time until p99 recovers", "p99 recovery", "p99 recovery time");
         sink.object_if(
             run.before.has_value(), "before",

@@ -5,11 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/metrics/metric_path.h"
 #include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
-
-class Recorder;
 
 /// What a run has measured from one event to the next.
 struct EventMetrics {
@@ -23,7 +22,12 @@ struct EventMetrics {
   std::string backlog{};  ///< its label; empty if all stay at their levels
   double peak_backlog{kUnknown};
   bool is_backlog_in_seconds{};
+  std::vector<double> backlog_times_s{};  ///< since the start of the run
+  std::vector<double> backlog_levels{};
   double min_hit_ratio{kUnknown};
+  /// The requests that the SLO applies to: those up to five seconds after the recovery.
+  double judged_s{kUnknown};
+  Numbers judged_values{};        ///< the error rate and the SLO's request metrics, by JSON pointer
   double recovery_s{kUnknown};    ///< infinite if the run ends before
   double later_miss_s{kUnknown};  ///< since the start of the run
 };
@@ -31,15 +35,11 @@ struct EventMetrics {
 struct RunEvents {
   std::optional<EventMetrics> before{};  ///< from the warm-up to the first event
   std::vector<EventMetrics> events{};
-  std::optional<double> shift_p99_s{};  ///< see p99_recovery_s(); set if the system shifts its load
+  std::optional<double> shift_at_s{};  ///< see SystemReport::load_shift
 
   /// The event with the longest recovery, and then the worst p99. There must be one.
   const EventMetrics& worst() const;
 };
-
-/// The time from `shift` until the end of the last timeline interval whose p99 is more than twice
-/// that before `shift`.
-double p99_recovery_s(const Recorder& recorder, Time shift);
 
 /// Emits the members `events` and `recovery`.
 void describe_events(const RunEvents& run, MetricSink& sink);

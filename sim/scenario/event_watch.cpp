@@ -7,6 +7,7 @@
 
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/challenge_bounds.h"
+#include "sim/scenario/excess_demand.h"
 #include "sim/scenario/timed_events.h"
 
 namespace shardsim {
@@ -37,50 +38,37 @@ std::vector<Duration> starts_of_phases(const std::vector<EventName>& phases) {
 }  // namespace
 
 RunEvents MeasuredEvents::metrics() const {
-  RunEvents run{.shift_p99_s = shift_p99_s};
+  RunEvents run{.shift_at_s = shift_at_s};
   for (std::size_t phase = 0; phase < phases_.size(); ++phase) {
+    EventMetrics event = phases_[phase];
+    event.demand = demands_[phase].peak.demand;
+    event.is_demand_capped = demands_[phase].is_capped;
     if (phase == 0 && has_baseline_) {
-      if (!std::isnan(phases_[0].worst_p99_us)) run.before = phases_[0];
+      if (!std::isnan(event.worst_p99_us)) run.before = event;
       continue;
     }
     const Recovery recovery = recovery_of_phase(intervals_, phase);
-    run.events.push_back(phases_[phase]);
-    run.events.back().recovery_s = recovery.time_s;
-    run.events.back().later_miss_s = recovery.later_miss_s;
+    event.recovery_s = recovery.time_s;
+    event.later_miss_s = recovery.later_miss_s;
+    run.events.push_back(std::move(event));
   }
   return run;
 }
 
 bool MeasuredEvents::has_capped_demand() const {
-  return std::ranges::any_of(phases_, &EventMetrics::is_demand_capped);
+  return std::ranges::any_of(demands_, &PhaseDemand::is_capped);
 }
 
-void MeasuredEvents::measure_excess_demand(const Scenario& scenario, double max_events,
-                                           const std::function<void()>& poll) {
-  std::vector<std::size_t> capped;
-  std::vector<PhaseTimes> times;
-  for (const JudgedInterval& interval : intervals_) {
-    if (!phases_[interval.phase].is_demand_capped) continue;
-    if (capped.empty() || capped.back() != interval.phase) {
-      capped.push_back(interval.phase);
-      times.push_back({interval.start});
-    }
-    times.back().end = interval.end;
-  }
-  const std::vector<double> demands = excess_demand_of_phases(scenario, times, max_events, poll);
-  for (std::size_t i = 0; i < demands.size(); ++i) {
-    phases_[capped[i]].demand = demands[i];
-    phases_[capped[i]].is_demand_capped = false;
-    for (JudgedInterval& interval : intervals_)
-      interval.misses |= interval.phase == capped[i] && demands[i] > 1;
-  }
+void MeasuredEvents::measure_excess_demand(const Scenario& scenario, const FinishedRun& finished) {
+  measure_excess_demand_of_phases(scenario, finished, demands_);
+  for (JudgedInterval& interval : intervals_)
+    interval.misses |= demands_[interval.phase].peak.demand > 1;
 }
 
 std::unique_ptr<EventWatch> EventWatch::of_run(const Scenario& scenario, const Parts& parts) {
-  constexpr std::size_t kMaxEvents = 200;
   if (scenario.challenge.demand_threshold) return nullptr;
   std::vector<EventName> events = timed_events_of(scenario);
-  if (events.empty() || events.size() > kMaxEvents) return nullptr;
+  if (events.empty() || events.size() > kMaxMeasuredEvents) return nullptr;
   return std::make_unique<EventWatch>(scenario, parts, std::move(events));
 }
 
@@ -160,13 +148,13 @@ bool EventWatch::is_last_event_decided(Duration now) const {
   const double adapts_s =
       seconds(scenario_.system_part<RunEstimates>().sample_rules(false).adapts_in +
               scenario_.system_properties().failover_time);
-  return meter_.peak(now).of_machines > kSaturated &&
+  return meter_.peak(now).of_machines.demand > kSaturated &&
          elapsed_s >= 2 * seconds(kHealthyTime) + adapts_s;
 }
 
 /// Each simulated interval stands for itself and for the skipped ones that follow it.
-void EventWatch::scale_sampled_phase(std::size_t phase, const Workload& workload,
-                                     EventMetrics& event) const {
+double EventWatch::scale_sampled_phase(std::size_t phase, const Workload& workload,
+                                       EventMetrics& event) const {
   double error_rate = 0;
   double all_expected = 0;
   double all_started = 0;
@@ -183,7 +171,25 @@ void EventWatch::scale_sampled_phase(std::size_t phase, const Workload& workload
     all_expected += expected;
     all_started += all.started();
   }
-  event.demand *= ratio(all_expected, all_started);
+  return ratio(all_expected, all_started);
+}
+
+PhaseDemand EventWatch::demand_of_phase(std::size_t phase, const PhaseDemandMeter::Peak& peak,
+                                        double scale) const {
+  PhaseDemand demand{.start = phases_[phase].at, .peak = peak.of_machines};
+  double started = 0;
+  for (std::size_t i = 0; i < ended_; ++i) {
+    if (requests_.intervals()[i].phase != phase) continue;
+    demand.end = requests_.intervals()[i].end;
+    for (const RequestTally& tally : requests_.requests_in(i)) started += tally.started();
+  }
+  demand.rate_per_s = ratio(scale * started, seconds(demand.end - demand.start));
+  demand.peak.demand *= scale;
+  demand.is_capped = demand.peak.demand > kSaturated;
+  // Some work counts when it is queued.
+  if (demand.peak.demand > 1) demand.peak.demand = 1;
+  if (peak.of_consumers.demand > demand.peak.demand) demand.peak = peak.of_consumers;
+  return demand;
 }
 
 MeasuredEvents EventWatch::measured(Duration now, const Workload* sampled) const {
@@ -196,14 +202,16 @@ MeasuredEvents EventWatch::measured(Duration now, const Workload* sampled) const
     event.name = phases_[phase].name;
     event.at_s = seconds(phases_[phase].at);
     event.errors = requests_.errors_caused_in(phase);
-    const PhaseDemandMeter::Peak demand = demands_[phase] ? *demands_[phase] : meter_.peak(now);
-    event.demand = demand.of_machines;
-    if (sampled != nullptr) scale_sampled_phase(phase, *sampled, event);
-    event.is_demand_capped = event.demand > kSaturated;
-    for (JudgedInterval& interval : run.intervals_)
-      interval.misses |= interval.phase == phase && demand.of_consumers > 1;
-    // Some work counts when it is queued.
-    event.demand = std::max(std::min(event.demand, 1.0), demand.of_consumers);
+    const double scale = sampled != nullptr ? scale_sampled_phase(phase, *sampled, event) : 1;
+    run.demands_.push_back(
+        demand_of_phase(phase, demands_[phase] ? *demands_[phase] : meter_.peak(now), scale));
+  }
+  for (JudgedInterval& interval : run.intervals_)
+    interval.misses |= run.demands_[interval.phase].peak.demand > 1;
+  for (std::size_t phase = has_baseline_ ? 1 : 0; phase < run.phases_.size(); ++phase) {
+    if (phases_[phase].at < scenario_.warmup) continue;
+    judge.measure_interval_of_event(phase, recovery_of_phase(run.intervals_, phase).time_s,
+                                    run.phases_[phase]);
   }
   return run;
 }

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -13,23 +12,26 @@
 
 namespace shardsim {
 
+struct FinishedRun;
+
 /// The events of a finished run.
 class MeasuredEvents {
  public:
   /// With their recovery times.
   RunEvents metrics() const;
   bool has_capped_demand() const;
-  /// Replaces the demands that saturation has capped; see excess_demand_of_phases(). A phase that
+  /// Replaces the demands that saturation has capped; see excess_demand.h. A phase that
   /// needs more than its machines have misses throughout, even if its queues still absorb that.
-  void measure_excess_demand(const Scenario& scenario, double max_events,
-                             const std::function<void()>& poll);
+  void measure_excess_demand(const Scenario& scenario, const FinishedRun& finished);
+  const std::vector<PhaseDemand>& demands() const { return demands_; }
 
-  std::optional<double> shift_p99_s;  ///< see RunEvents
+  std::optional<double> shift_at_s;  ///< see RunEvents
 
  private:
   friend class EventWatch;
   bool has_baseline_{};
-  std::vector<EventMetrics> phases_;
+  std::vector<EventMetrics> phases_;  ///< without their demands and recovery times
+  std::vector<PhaseDemand> demands_;
   std::vector<JudgedInterval> intervals_;
 };
 
@@ -63,7 +65,11 @@ class EventWatch {
   void read_backlogs(Duration now);
   PhaseJudge phase_judge(Duration now) const;
   bool is_last_event_decided(Duration now) const;
-  void scale_sampled_phase(std::size_t phase, const Workload& workload, EventMetrics& event) const;
+  /// Sets the event's errors, and returns the factor by which its requests were thinned out.
+  double scale_sampled_phase(std::size_t phase, const Workload& workload,
+                             EventMetrics& event) const;
+  PhaseDemand demand_of_phase(std::size_t phase, const PhaseDemandMeter::Peak& peak,
+                              double scale) const;
 
   const Scenario& scenario_;
   const System& system_;

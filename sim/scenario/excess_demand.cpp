@@ -25,38 +25,41 @@ namespace shardsim {
 namespace {
 
 /// The times of an ample run.
-struct Timeline {
+struct AmpleTimes {
   Duration warmup{};
   Duration duration{};
   std::vector<EventConfig> events{};
   ClusterConfig cluster{};
-  bool is_compressed{};
+  double time_factor{1};
+
+  bool is_compressed() const { return time_factor < 1; }
+  Duration compressed(Duration time) const {
+    return is_compressed() ? Duration{std::llround(time_factor * static_cast<double>(time.count()))}
+                           : time;
+  }
 };
 
 /// A sampled run stands for more requests than an ample one can afford. Nothing queues there, so
 /// its times shrink until it reaches every event, and each stretch keeps its share of the run.
-Timeline timeline_of(const Scenario& scenario, const Workload& workload,
-                     const FinishedRun& finished) {
-  Timeline timeline{scenario.warmup, scenario.duration, scenario.events,
-                    ample_cluster_config(scenario.cluster)};
+AmpleTimes timeline_of(const Scenario& scenario, const Workload& workload,
+                       const FinishedRun& finished) {
+  AmpleTimes timeline{scenario.warmup, scenario.duration, scenario.events,
+                      ample_cluster_config(scenario.cluster)};
   if (!finished.is_sampled || scenario.events.empty()) return timeline;
   const double factor = finished.requests / workload.expected_until(kStart + scenario.duration);
   if (!(factor < 1)) return timeline;
-  const auto compress = [factor](Duration& time) {
-    time = Duration{std::llround(factor * static_cast<double>(time.count()))};
-  };
+  timeline.time_factor = factor;
   for (Duration* time : {&timeline.warmup, &timeline.duration, &timeline.cluster.failure_detection})
-    compress(*time);
+    *time = timeline.compressed(*time);
   for (EventConfig& event : timeline.events) {
-    compress(event.at);
-    if (event.lasting) compress(*event.lasting);
+    for (Duration* time : {&event.at, &event.restart_wait}) *time = timeline.compressed(*time);
+    if (event.lasting) event.lasting = timeline.compressed(*event.lasting);
   }
-  timeline.is_compressed = true;
   return timeline;
 }
 
 /// The time from which neither the load nor the cluster changes during the run.
-Duration time_of_last_change(const Scenario& scenario, const Timeline& timeline,
+Duration time_of_last_change(const Scenario& scenario, const AmpleTimes& timeline,
                              const TimeScales& scales, const Workload& workload) {
   if (!scenario.faults.empty() || workload.length()) return Duration::max();
   Duration last{};
@@ -69,7 +72,7 @@ Duration time_of_last_change(const Scenario& scenario, const Timeline& timeline,
     add(change.at, std::min(change.ramp, timeline.duration - change.at - Duration{1}));
   }
   for (const EventConfig& event : timeline.events)
-    add(event.at, event.lasting.value_or(Duration{0}));
+    add(event.at, event.length().value_or(Duration{0}));
   // Extra requests begin with the challenge, or else within the warm-up.
   if (!workload.needs_every_request().empty())
     add(std::min(scenario.challenge.at, timeline.warmup), {});
@@ -116,7 +119,7 @@ class AmpleRun {
         (has_not_adapted || may_spread_peak || may_prefer_stronger_replicas()))
       demand.bound = DemandBound::upper;
     // Errors before the end of the warm-up may belong to a failover.
-    if (from_ < timeline_.warmup || timeline_.is_compressed) demand.remaining_errors = kUnknown;
+    if (from_ < timeline_.warmup || timeline_.is_compressed()) demand.remaining_errors = kUnknown;
     return demand;
   }
 
@@ -263,7 +266,7 @@ class AmpleRun {
   const Scenario& scenario_;
   const FinishedRun& finished_;
   std::unique_ptr<Workload> workload_;
-  Timeline timeline_;
+  AmpleTimes timeline_;
   DemandRun run_;
   DemandMeter meter_{run_.cluster(), run_.system(), scenario_.cluster};
   Duration from_{};
@@ -278,6 +281,35 @@ class AmpleRun {
 std::optional<Demand> measure_excess_demand(const Scenario& scenario, const FinishedRun& finished,
                                             bool has_kept_up) {
   return AmpleRun{scenario, finished}.measure(has_kept_up);
+}
+
+void measure_excess_demand_of_phases(const Scenario& scenario, const FinishedRun& finished,
+                                     std::span<PhaseDemand> phases) {
+  // The times of a workload cannot be compressed.
+  if (finished.is_sampled && time_scales_of(scenario).rate) return;
+  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
+  const AmpleTimes timeline = timeline_of(scenario, *workload, finished);
+  DemandRun run{scenario, *workload, timeline.cluster, scenario.clients, &timeline.events};
+  const double max_events = 2 * finished.events + max_events_for_queues(scenario.cluster.nodes);
+  const auto reaches = [&](Duration time) {
+    const Duration min_step = timeline.compressed(std::chrono::milliseconds{20}) + Duration{1};
+    while (run.elapsed() < time) {
+      if (run.events() > max_events || excess_of_request_memory(run.cluster())) return false;
+      run.send_mix_until(std::min(time, run.elapsed() + std::max(min_step, run.elapsed() / 100)));
+      if (finished.poll) finished.poll();
+    }
+    return true;
+  };
+  run.start_mix({});
+  PhaseDemandMeter meter{run.cluster(), run.system(), scenario.cluster};
+  for (PhaseDemand& phase : phases) {
+    if (!phase.is_capped) continue;
+    if (!reaches(timeline.compressed(phase.start) + Duration{1})) return;
+    meter.begin(run.elapsed());
+    if (!reaches(timeline.compressed(phase.end) - Duration{1})) return;
+    phase.peak = meter.peak(run.elapsed()).of_machines;
+    phase.is_capped = false;
+  }
 }
 
 }  // namespace shardsim

@@ -5,8 +5,10 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 
 #include "sim/metrics/demand_metrics.h"
+#include "sim/scenario/phase_demand.h"
 
 namespace shardsim {
 
@@ -27,5 +29,10 @@ struct FinishedRun {
 /// finished run was not overloaded, so that only its peak is in question.
 std::optional<Demand> measure_excess_demand(const Scenario& scenario, const FinishedRun& finished,
                                             bool has_kept_up);
+
+/// Measures the demand on the machines in those `phases` in which it is capped. They stay so if the
+/// run exceeds its events or its memory before their end.
+void measure_excess_demand_of_phases(const Scenario& scenario, const FinishedRun& finished,
+                                     std::span<PhaseDemand> phases);
 
 }  // namespace shardsim

@@ -47,23 +47,30 @@ PhaseJudge::PhaseJudge(const EventIntervals& requests, std::span<const IntervalL
       now_(now) {
   if (!has_baseline || levels.empty()) return;
   baseline_ = span_from(0, kInfinite);
-  const double p99_us = baseline_.all.percentile_us(0.99);
+  // If a slow operation has about 1% of the requests, p99 jumps between it and the others.
+  constexpr double kAboveP999 = 1.25;
+  double limit_us = kUsualLevelFactor * baseline_.all.percentile_us(0.99);
+  if (const double p999_us = baseline_.all.percentile_us(0.999); std::isfinite(p999_us))
+    limit_us = std::max(limit_us, kAboveP999 * p999_us);
   const auto bounds_latency = [](const MeasuredBound& bound) {
     return bound.metric.contains("/latency_us/");
   };
-  if (std::isfinite(p99_us) && std::ranges::none_of(goal_.slo, bounds_latency))
+  if (std::isfinite(limit_us) && std::ranges::none_of(goal_.slo, bounds_latency))
     goal_.slo.push_back({.label = "p99",
                          .metric = kP99,
                          .dimension = Dimension::microseconds,
                          .is_upper = true,
-                         .limit = kUsualLevelFactor * p99_us});
+                         .limit = limit_us});
 }
 
-PhaseJudge::Span PhaseJudge::span_from(std::size_t first, double requests) const {
+PhaseJudge::Span PhaseJudge::span_from(std::size_t first, double requests,
+                                       double min_length_s) const {
   const std::vector<EventIntervals::Interval>& intervals = requests_.intervals();
   Span span{first, first, std::vector<RequestTally>(operations_.size())};
-  for (double started = 0; started < requests && span.end < levels_.size() &&
-                           intervals[span.end].phase == intervals[first].phase;
+  for (double started = 0;
+       span.end < levels_.size() && intervals[span.end].phase == intervals[first].phase &&
+       (started < requests ||
+        seconds(intervals[span.end].start - intervals[first].start) < min_length_s);
        ++span.end) {
     for (std::size_t op = 0; op < operations_.size(); ++op) {
       const RequestTally& tally = requests_.requests_in(span.end)[op];
@@ -155,15 +162,51 @@ void PhaseJudge::raise_worst_p99(const Span& span, double min_requests, EventMet
   }
 }
 
+void PhaseJudge::list_backlog_levels(const Span& whole, std::size_t last_above,
+                                     EventMetrics& event) const {
+  for (std::size_t i = whole.first; i < std::min(last_above + 2, whole.end); ++i) {
+    const auto backlog = std::ranges::find(levels_[i].backlogs, event.backlog, &Backlog::label);
+    if (backlog == levels_[i].backlogs.end()) continue;
+    event.backlog_times_s.push_back(seconds(requests_.intervals()[i].end));
+    event.backlog_levels.push_back(backlog->value);
+  }
+}
+
+std::size_t PhaseJudge::first_interval_of(std::size_t phase) const {
+  const std::vector<EventIntervals::Interval>& intervals = requests_.intervals();
+  return static_cast<std::size_t>(
+      std::ranges::find(intervals, phase, &EventIntervals::Interval::phase) - intervals.begin());
+}
+
+void PhaseJudge::measure_interval_of_event(std::size_t phase, double recovery_s,
+                                           EventMetrics& event) const {
+  constexpr double kRequestsBeyondPercentile = 10;
+  const std::span<const MeasuredBound> bounds = std::span{goal_.slo}.first(stated_bounds_);
+  double requests = kRequestsPerSpan;
+  for (const MeasuredBound& bound : bounds)
+    requests = std::fmax(
+        requests, kRequestsBeyondPercentile / (1 - quantile_of_bounded_metric(bound.metric)));
+  const Span span =
+      span_from(first_interval_of(phase), requests, recovery_s + seconds(kHealthyTime));
+  if (span.all.started() == 0) return;
+  event.judged_s = span.all.started() / rate_in(span);
+  const Measurement seen = measured(span);
+  event.judged_values[kErrorRate] = seen.error_rate;
+  for (const MeasuredBound& bound : bounds) {
+    if (bound.metric != kChallengeErrors)
+      event.judged_values[bound.metric] = seen.metrics.at(bound.metric);
+  }
+}
+
 EventMetrics PhaseJudge::judge_phase(std::size_t phase, std::vector<JudgedInterval>& judged) const {
   const std::vector<EventIntervals::Interval>& intervals = requests_.intervals();
-  const auto first = static_cast<std::size_t>(
-      std::ranges::find(intervals, phase, &EventIntervals::Interval::phase) - intervals.begin());
+  const std::size_t first = first_interval_of(phase);
   EventMetrics event;
   if (first >= levels_.size()) return event;
   const Span whole = span_from(first, kInfinite);
   raise_worst_p99(whole, 1, event);
   bool has_missed = true;
+  std::size_t last_backlog = first;
   for (std::size_t i = first; i < whole.end; ++i) {
     const Span span = span_from(i, kRequestsPerSpan);
     // The last requests of a phase are too few to begin a miss, but they can continue one.
@@ -175,7 +218,9 @@ EventMetrics PhaseJudge::judge_phase(std::size_t phase, std::vector<JudgedInterv
       event.min_hit_ratio = std::fmin(event.min_hit_ratio,
                                       ratio(cache_reads_in(span).hits, cache_reads_in(span).reads));
     }
-    const bool misses = has_backlog(i, rate_in(whole), event) || has_missed;
+    const bool is_behind = has_backlog(i, rate_in(whole), event);
+    if (is_behind) last_backlog = i;
+    const bool misses = is_behind || has_missed;
     double started = 0;
     for (const RequestTally& tally : requests_.requests_in(i)) started += tally.started();
     // Requests that are still in flight may yet fail, and so confirm nothing.
@@ -184,6 +229,7 @@ EventMetrics PhaseJudge::judge_phase(std::size_t phase, std::vector<JudgedInterv
     judged.push_back(
         {intervals[i].start, intervals[i].end, phase, is_open && !misses ? 0 : started, misses});
   }
+  list_backlog_levels(whole, last_backlog, event);
   return event;
 }
 

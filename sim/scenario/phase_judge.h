@@ -30,12 +30,15 @@ class PhaseJudge {
  public:
   /// `levels` has an entry for each interval that has ended at `now`. With `has_baseline`, the
   /// first phase is the time before the events. If the goal bounds no latency, p99 may be twice
-  /// that of the baseline.
+  /// that of the baseline, or a quarter above its p99.9.
   PhaseJudge(const EventIntervals& requests, std::span<const IntervalLevels> levels,
              std::span<const Operation> operations, Goal goal, bool has_baseline, Duration now);
 
   /// Appends the phase's intervals, and returns its worst p99, backlog and hit ratio.
   EventMetrics judge_phase(std::size_t phase, std::vector<JudgedInterval>& judged) const;
+  /// Sets the values by which the SLO judges an event. Its interval ends five seconds after the
+  /// recovery, or when it has enough requests for the SLO's percentiles, or at the next event.
+  void measure_interval_of_event(std::size_t phase, double recovery_s, EventMetrics& event) const;
 
  private:
   /// Consecutive intervals.
@@ -46,8 +49,11 @@ class PhaseJudge {
     RequestTally all{};
     double open{};  ///< in flight, and so counted with their age
   };
-  /// From `first` until it has `requests`, or its phase ends.
-  Span span_from(std::size_t first, double requests) const;
+  /// From `first` until it has `requests` and has lasted `min_length_s`, or its phase ends.
+  Span span_from(std::size_t first, double requests, double min_length_s = 0) const;
+  std::size_t first_interval_of(std::size_t phase) const;
+  /// Lists the levels of the event's backlog in `whole`, until it is back.
+  void list_backlog_levels(const Span& whole, std::size_t last_above, EventMetrics& event) const;
   Measurement measured(const Span& span) const;
   CacheReads cache_reads_in(const Span& span) const;
   double rate_in(const Span& span) const;
@@ -61,6 +67,7 @@ class PhaseJudge {
   std::span<const IntervalLevels> levels_;
   std::span<const Operation> operations_;
   Goal goal_;
+  std::size_t stated_bounds_{goal_.slo.size()};
   Duration now_;
   Span baseline_;  ///< empty if there is none
 };

@@ -386,7 +386,7 @@ class ScenarioRun {
       measured_events_ =
           events_->measured(simulation_.now() - kStart, sampler_ ? workload_ : nullptr);
     if (const std::optional<Time> shift = input.system.load_shift)
-      measured_events_.shift_p99_s = p99_recovery_s(recorder_, *shift);
+      measured_events_.shift_at_s = seconds(*shift - kStart);
     describe_events(measured_events_.metrics(), metrics);
     watch_->report(metrics, served_);
     result.metrics = metrics.take();
@@ -493,15 +493,15 @@ void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand ser
                         .requests = result.requests});
     };
   }
-  // A challenge has one demand, that of its window, and a search needs no other.
-  if (events.has_capped_demand() && options.measures_excess_demand &&
-      options.early_failure == nullptr && served.is_open_loop && !run.is_sampled &&
-      !scenario.cluster.autoscaling.on && !scenario.challenge.on) {
-    events.measure_excess_demand(
-        scenario, 2 * run.events + max_events_for_queues(scenario.cluster.nodes), run.poll);
+  // A challenge has one demand, that of its window, and a search needs no excess demand.
+  const bool has_phases = served.is_open_loop && !scenario.challenge.on;
+  if (has_phases && events.has_capped_demand() && options.measures_excess_demand &&
+      options.early_failure == nullptr && !scenario.cluster.autoscaling.on) {
+    events.measure_excess_demand(scenario, run);
     replace_metrics(result.metrics, "/metrics/events", "checks",
                     [&](MetricSink& sink) { describe_events(events.metrics(), sink); });
   }
+  if (has_phases) served.phases = events.demands();
   add_demand_to_result(scenario, std::move(served), options.measures_excess_demand ? &run : nullptr,
                        result);
 }

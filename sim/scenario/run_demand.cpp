@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "sim/metrics/describe_metrics.h"
@@ -143,6 +144,35 @@ LoadByNode load_below_peak(const Demand& peak, double share) {
   return nodes;
 }
 
+/// A short phase has few requests on each node, so its demand must exceed that of the run by more
+/// than chance. A phase that is not overloaded must also last as long as a judged peak.
+bool raises_demand(const PhaseDemand& phase, const Demand& demand, const Scenario& scenario) {
+  constexpr double kMinExcess = 0.1;
+  constexpr double kStandardErrors = 5;
+  const Duration length = phase.end - phase.start;
+  const double requests_per_node = phase.rate_per_s * seconds(length) / scenario.cluster.nodes;
+  const double excess = std::max(kMinExcess, kStandardErrors / std::sqrt(requests_per_node));
+  return phase.end > scenario.warmup && (length >= kMinJudgedPeak || phase.peak.demand > 1) &&
+         phase.peak.demand > (1 + excess) * demand.resources[phase.peak.resource].without_streaming;
+}
+
+/// Where events change the load, the demand is that of their worst phase.
+void raise_to_worst_phase(const Scenario& scenario, std::span<const PhaseDemand> phases,
+                          Demand& demand) {
+  const PhaseDemand* worst = nullptr;
+  for (const PhaseDemand& phase : phases) {
+    if (raises_demand(phase, demand, scenario) &&
+        (worst == nullptr || phase.peak.demand > worst->peak.demand))
+      worst = &phase;
+  }
+  if (worst == nullptr) return;
+  DemandOnResource& own = demand.resources[worst->peak.resource];
+  own.without_streaming = worst->peak.demand;
+  own.max = std::max(own.max, worst->peak.demand);
+  demand.peak_load = {worst->rate_per_s, seconds(worst->end - worst->start)};
+  if (worst->is_capped) demand.bound = DemandBound::lower;
+}
+
 }  // namespace
 
 void add_demand_to_result(const Scenario& scenario, ServedDemand served, const FinishedRun* run,
@@ -179,6 +209,7 @@ void add_demand_to_result(const Scenario& scenario, ServedDemand served, const F
     demand.peak_load = {rate->peak.per_second, rate->peak_lasts == Duration::max()
                                                    ? kInfinite
                                                    : seconds(rate->peak_lasts)};
+  raise_to_worst_phase(scenario, served.phases, demand);
   JsonSink sink;
   describe_demand(demand, sink);
   result.demand = sink.take();

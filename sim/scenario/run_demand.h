@@ -2,8 +2,11 @@
 // The demand that a result states: the run's own utilization or, if it was overloaded or its rate
 // varies, the work of a second run with ample capacity.
 
+#include <vector>
+
 #include "sim/metrics/demand_metrics.h"
 #include "sim/metrics/node_hotspots.h"
+#include "sim/scenario/phase_demand.h"
 
 namespace shardsim {
 
@@ -31,6 +34,7 @@ struct ServedDemand {
   double window_s{};
   double offered_per_s{};  ///< in the unit of the stated rate
   NodeHotspots hotspots{};
+  std::vector<PhaseDemand> phases{};  ///< between the events of an open loop without a challenge
 };
 
 ServedDemand served_demand(const Scenario& scenario, const MetricsInput& input,

@@ -67,7 +67,7 @@ bool may_cause_missed_writes(const EventConfig& event_config) {
 
 /// When an event's fault ends; the event's own time for membership changes and permanent faults.
 Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>& all) {
-  if (event.lasting) return event.at + *event.lasting;
+  if (const std::optional<Duration> length = event.length()) return event.at + *length;
   Duration end = event.at;
   // The leader and the fullest node are not known in advance, so any restore may end their crash.
   for (const EventConfig& e : all) {

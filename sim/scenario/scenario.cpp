@@ -267,12 +267,14 @@ void Scenario::describe_system(Fields& f) {
         events[i].resolve_percentages(cluster.nodes, store.nodes_per_shard);
         // All designs face the same challenge, with or without caches.
         if (events[i].caches().empty() || store.cache_machines > 0 ||
-            (events[i].flushes_all_caches() && system_part<ReadGuarantees>().has_node_caches()) ||
+            (events[i].flushes_all_caches() &&
+             (store.free_caches > 0 || system_part<ReadGuarantees>().has_node_caches())) ||
             (challenge.on && store.free_caches == 0))
           return;
         for (const char* event : {"crash_caches", "flush_caches"})
           inner.without_effect(event, "there are no cache machines (/store/caches)");
       });
+  resolve_restarts(events, cluster.nodes);
   if (listed != nullptr) {
     listed->override_topology(cluster.topology, f);
     listed->resolve_domain_names(events, cluster.topology, f);

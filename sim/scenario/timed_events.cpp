@@ -40,6 +40,7 @@ std::string event_action_text(const EventConfig& event) {
     return "removal of " + format_count_with_noun(*event.remove_random, "random node");
   if (!event.crash.empty()) return "crash of " + event_nodes_text(event.crash) + disk;
   if (event.crash_fullest) return fmt::format("crash of the node storing the most data{}", disk);
+  if (!event.restart.empty()) return "restart of " + event_nodes_text(event.restarted);
   if (event.crash_leader) return fmt::format("crash of a leader{}", disk);
   if (!event.outage.empty()) return "outage of " + event_domains_text(event.outage) + disk;
   if (!event.pause.empty()) return "pause of " + event_nodes_text(event.pause);
@@ -66,15 +67,21 @@ std::string event_action_text(const EventConfig& event) {
   return "resize of " + event_nodes_text(event.resize);
 }
 
+std::string restart_text(std::uint32_t node) { return "restart of " + event_nodes_text({node}); }
+
 std::vector<EventName> timed_events_of(const Scenario& scenario) {
   constexpr std::size_t kMaxRateSteps = 24;
   std::map<Duration, std::vector<std::string>> by_time;
+  const auto add_name = [&](Duration at, const std::string& name) {
+    if (!std::ranges::contains(by_time[at], name)) by_time[at].push_back(name);
+  };
   const auto add = [&](Duration at, std::optional<Duration> lasts, const std::string& name) {
-    by_time[at].push_back(name);
+    add_name(at, name);
     if (lasts > Duration{0} && *lasts < scenario.duration - at)
-      by_time[at + *lasts].push_back("end of " + name);
+      add_name(at + *lasts, "end of " + name);
   };
   for (const EventConfig& event : scenario.events) {
+    if (!event.restart.empty()) continue;
     // Such a cell is the same as that of normal load.
     if (!event.flush_caches.empty() && !scenario.system_part<ReadGuarantees>().may_cache_reads())
       continue;
@@ -93,6 +100,10 @@ std::vector<EventName> timed_events_of(const Scenario& scenario) {
   }
   for (const EventName& named : scenario.recovery.names) by_time[named.at].clear();
   for (const EventName& named : scenario.recovery.names) by_time[named.at].push_back(named.name);
+  for (const EventConfig& event : scenario.events) {
+    for (std::size_t turn = 0; turn < event.restarted.size(); ++turn)
+      add(event.time_of_restart(turn), event.lasting, restart_text(event.restarted[turn]));
+  }
   std::vector<EventName> events;
   for (const auto& [at, names] : by_time) {
     if (at < scenario.duration) events.push_back({at, fmt::format("{}", fmt::join(names, "; "))});

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,5 +16,11 @@ std::string event_action_text(const EventConfig& event);
 /// end is an event too, and what happens at one time is one event. More than 24 steps of the rate
 /// are a load curve, and no events.
 std::vector<EventName> timed_events_of(const Scenario& scenario);
+
+/// The name of one node's turn in a restart.
+std::string restart_text(std::uint32_t node);
+
+/// A run with more events measures none of them.
+inline constexpr std::size_t kMaxMeasuredEvents = 200;
 
 }  // namespace shardsim

@@ -79,7 +79,7 @@ const BadConfig kNewcomers[] = {
     {"true in quotes", R"x({"store": {"replication": {"hinted_handoff": "true"}}})x",
      {R"x(c.json:1: /store/replication/hinted_handoff: "true" is not true or false; remove the quotes)x"}},
     {"an event by other words", R"x({"events": [{"time": "5s", "kill": [3]}]})x",
-     {R"x(c.json:1: /events/0/at: an event does one thing, this one does nothing; one of add_nodes, remove, remove_random, crash, crash_fullest, crash_leader, outage, pause, slow, cut_off, partition, loss, restore, resize, crash_caches or flush_caches)x",
+     {R"x(c.json:1: /events/0/at: an event does one thing, this one does nothing; one of add_nodes, remove, remove_random, crash, crash_fullest, crash_leader, restart, outage, pause, slow, cut_off, partition, loss, restore, resize, crash_caches or flush_caches)x",
       R"x(c.json:1: /events/0/time: there is no such setting; did you mean "at"?)x",
       R"x(c.json:1: /events/0/kill: there is no such setting; did you mean "crash"?)x"}},
     {"an unknown profile of many", R"x({"workload": {"profile": "twitter/cluster99"}})x",

@@ -85,7 +85,7 @@ TEST(FittedProblem, ChallengeThatTheClusterCannotFaceIsLeftOut) {
 }
 
 TEST(FittedProblem, ImpossibleChallengeHidesNoMistake) {
-  EXPECT_THROW(fitted({"zones=1", R"(challenges.outage.events.0.outage=["zone1"])"}), UsageError);
+  EXPECT_THROW(fitted({"zones=1", R"(challenges.outage.events.0.outage=["zoen1"])"}), UsageError);
   EXPECT_THROW(fitted({"zones=1", R"(select.challenges=["outage"])"}), UsageError);
   EXPECT_THROW(fitted({}, R"("sweep": {"grid": {"/cluster/nodes": [3, 6]}})"), UsageError);
   EXPECT_THROW(fitted({"zones=1"}, R"("expect": [

@@ -171,12 +171,68 @@ TEST(PlayedTimeline, RecommendsTheSimplestDesignThatRecovers) {
   EXPECT_EQ(slow["meets_slo"][1], false);
 }
 
+// A seventh of the requests fail for 4 s, in an interval that ends when the node returns.
+TEST(PlayedTimeline, HealthyTimeDoesNotDiluteAnOutage) {
+  for (const char* duration : {"duration=8s", "duration=100s"}) {
+    const TimelineJson result =
+        result_with_events({"2s: crash node 3 for 4s"}, {duration, R"(slo=["errors < 5%"])"});
+    const TimelineJson& event = result["metrics"]["events"][0];
+    EXPECT_NEAR(event["judged_s"], 4, 1e-6);
+    EXPECT_NEAR(event["judged"][0]["value"], 1.0 / 7, 0.015);
+    EXPECT_EQ(result["summary"]["holds"], 0) << duration;
+  }
+}
+
+TEST(PlayedTimeline, TheDemandOfARunIsThatOfItsWorstEvent) {
+  for (const int factor : {3, 8}) {
+    const TimelineJson demand = result_with_events(
+        {fmt::format("2s: slow node 0 {}x for 2s", factor)}, {"duration=20s"})["demand"];
+    EXPECT_NEAR(demand["peak"], factor * 0.25, factor * 0.25 * 5 / std::sqrt(1000.0));
+    EXPECT_EQ(demand["peak_load"]["length_s"], 2);
+  }
+}
+
+// The seven nodes saturate at 14,000 reads a second, and the search brackets that within a tenth.
+TEST(PlayedTimeline, CapacityIsTheNormalRateAtWhichABurstHolds) {
+  const Spoken said =
+      command_with_events({"capacity", "--json"}, {"1s: rate=2x for 2s"}, {"duration=4s"});
+  ASSERT_EQ(said.status, 0) << said.err;
+  EXPECT_NEAR(TimelineJson::parse(said.out)["strategies"][0]["rate_per_s"]["value"], 14'000 / 2,
+              700);
+}
+
+// 1,000 keys with 3,500 reads a second are all cached, until each must be read again.
+TEST(PlayedTimeline, AFlushEmptiesACacheWithoutMachines) {
+  const TimelineJson metrics = result_with_events(
+      {},
+      {"duration=6s", "keys=1000", R"(events=[{"at": "3s", "flush_caches": ["all"]}])",
+       R"(store.mitigations=[{"kind": "front_cache", "entries": 1000, "ttl": "1h"}])"})["metrics"];
+  EXPECT_GT(metrics["recovery"]["before"]["min_hit_fraction"], 0.99);
+  // The first span has 1,050 reads of 1000 (1 - e^-1.05) = 650 keys.
+  EXPECT_NEAR(metrics["events"][0]["min_hit_fraction"], 1 - 650.0 / 1050, 0.06);
+}
+
+TEST(PlayedTimeline, WhyProposesAChangeThatEndsARetryStorm) {
+  const Spoken said = command_on_config({"why", "--json"}, R"({ "duration": "60s",
+    "cluster": { "nodes": 3, "node": { "cores": 1, "service": "5ms" } },
+    "store": { "replication": { "replicas": 1 } },
+    "workload": { "rates": { "get": "400/s" }, "keys": { "count": "100k", "distribution": "uniform" } },
+    "events": [{ "at": "10s", "slow": [0, 1, 2], "factor": 4, "for": "5s" }] })",
+                                        {});
+  const TimelineJson change = TimelineJson::parse(said.out)["points"][0]["change"];
+  EXPECT_EQ(change["before"]["recovery_s"], "Infinity");
+  ASSERT_TRUE(change["after"]["recovery_s"].is_number());
+  EXPECT_LT(change["after"]["recovery_s"], 30);
+}
+
 TEST(PlayedTimeline, RefusesAnEventThatCannotApply) {
   for (const auto& [event, cause] : {std::pair{"zone outage", "begins with no time"},
                                      {"1s: flood", "there is no event"},
                                      {"0s: crash node 0", "the time before"},
                                      {"1s: crash node 7", "node 7"},
                                      {"1s: slow node 3", "slow node 3 6x"},
+                                     {"1s: restart node 7", "node 7"},
+                                     {"1s: restart seven", "restart node 3"},
                                      {"1s: join=1 for 2s", "no duration"},
                                      {"1s: crash node 0 for ever", "no duration"},
                                      {"1s: rate=0x", "no rate above 0"},
@@ -197,7 +253,6 @@ TEST(PlayedTimeline, RefusesChangesOfOneLoadThatWouldAddUp) {
             0);
   EXPECT_EQ(
       command_with_events({"check", "--over", "hot_reads=5%,9%"}, {"1s: hot_reads=20%"}).status, 2);
-  EXPECT_EQ(command_with_events({"capacity"}, {"1s: rate=2x"}).status, 2);
 }
 
 TEST(PlayedTimeline, KeepsTheOtherEventsOfItsConfig) {

@@ -1,12 +1,14 @@
 #include "models/store/migration/chunk_senders.h"
 
 #include <algorithm>
+#include <cmath>
 #include <deque>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "sim/cluster/run_history.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
@@ -28,6 +30,10 @@ ChunkSenders::ChunkSenders(std::span<Rebalancer* const> tables)
     assignments_.insert(assignments_.end(), own.begin(), own.end());
   }
   std::ranges::stable_sort(assignments_, {}, &Assignment::sender);
+  for (std::size_t i = 0; i < assignments_.size(); ++i) {
+    sender_count_ += i == 0 || assignments_[i].sender != assignments_[i - 1].sender ? 1 : 0;
+    progress_.push_back({.planned_chunks = assignments_[i].chunks});
+  }
   planned_.max_senders = max_concurrent_senders();
   for (const Assignment& a : assignments_) {
     const Rebalancer::Flow& flow = a.table->flows_[a.flow];
@@ -53,7 +59,9 @@ Task<char> ChunkSenders::run() {
 
 double ChunkSenders::estimate_remaining_s(double done) const {
   double remaining_s =
-      seconds(streams_.simulation().now() - started_at_) * std::max(1 / done - 1, 0.0);
+      planned_.max_senders < sender_count_
+          ? remaining_s_of_turns()
+          : seconds(streams_.simulation().now() - started_at_) * std::max(1 / done - 1, 0.0);
   const auto receive_rate = static_cast<double>(config_.rebalance.receive_throttle.count);
   std::map<NodeId, double> sending_s;
   std::map<NodeId, double> receiving_s;
@@ -68,6 +76,38 @@ double ChunkSenders::estimate_remaining_s(double done) const {
     remaining_s = std::max({remaining_s, sending_s[a.sender], receiving_s[flow.destination]});
   }
   return remaining_s;
+}
+
+/// Each sender takes its own time, and the next one begins when a turn ends. Where the turns so far
+/// took longer than ChunkTimes explains, as on a busy disk, so will the others.
+double ChunkSenders::remaining_s_of_turns() const {
+  double expected_so_far_s = 0;
+  std::vector<double> remaining_by_sender_s;
+  for (std::size_t i = 0; i < assignments_.size(); ++i) {
+    const Assignment& a = assignments_[i];
+    const Progress& progress = progress_[i];
+    if (i == 0 || a.sender != assignments_[i - 1].sender) remaining_by_sender_s.push_back(0);
+    const ChunkTimes times = chunk_times_of(a);
+    const bool has_begun = a.chunks < progress.planned_chunks;
+    if (has_begun) expected_so_far_s += progress.expected_s + times.interval_s + times.latency_s;
+    if (a.table->is_canceled(a.table->flows_[a.flow])) continue;
+    // With `moves_at_once`, a flow ends when its last chunk has arrived.
+    const bool awaits_last_chunk = !has_begun && config_.rebalance.moves_at_once > 0;
+    remaining_by_sender_s.back() +=
+        static_cast<double>(progress.planned_chunks - progress.applied_chunks) * times.interval_s +
+        (awaits_last_chunk ? std::max(times.latency_s - times.interval_s, 0.0) : 0);
+  }
+  const double so_far_s = turns_s_ + static_cast<double>(active_senders_) *
+                                         seconds(streams_.simulation().now() - started_at_);
+  std::vector<double> ends_s(planned_.max_senders);
+  for (const double sender_s : remaining_by_sender_s) *std::ranges::min_element(ends_s) += sender_s;
+  return std::ranges::max(ends_s) * std::fmax(ratio(so_far_s, expected_so_far_s), 1);
+}
+
+ChunkTimes ChunkSenders::chunk_times_of(const Assignment& assigned) const {
+  const Rebalancer::Flow& flow = assigned.table->flows_[assigned.flow];
+  return streams_.chunk_times(assigned.sender, flow.destination, flow.chunk,
+                              assigned.table->chunk_send_interval(flow));
 }
 
 NodeId ChunkSenders::blocking_node() const {
@@ -86,10 +126,7 @@ NodeId ChunkSenders::blocking_node() const {
 }
 
 std::size_t ChunkSenders::max_concurrent_senders() const {
-  std::size_t senders = 0;
-  for (std::size_t i = 0; i < assignments_.size(); ++i) {
-    senders += i == 0 || assignments_[i].sender != assignments_[i - 1].sender ? 1 : 0;
-  }
+  std::size_t senders = sender_count_;
   const std::size_t nodes_per_shard = config_.replication.nodes_per_shard();
   if (config_.rebalance.one_move_per_shard) {
     std::set<std::size_t> recipients;
@@ -113,7 +150,9 @@ Process ChunkSenders::run_senders(Join<char>::Branch done) {
       std::size_t& peak = table->log_.back().most_at_once;
       peak = std::max(peak, active_senders_);
     }
+    turns_s_ -= seconds(simulation().now() - started_at_);
     co_await run_sender(first, next_assignment_ - first);
+    turns_s_ += seconds(simulation().now() - started_at_);
     --active_senders_;
   }
   done.answer('d');
@@ -184,8 +223,7 @@ Task<bool> ChunkSenders::send_assigned_chunks(Assignment* assigned, Permits* in_
     co_await in_flight->take();
     co_await streams_.wait_for_throttles(sender, flow.destination, flow.chunk,
                                          table.chunk_send_interval(flow));
-    send_chunk(&table, assigned->flow, Rebalancer::begin_chunk(flow, sender, assigned->holders),
-               in_flight);
+    send_chunk(assigned, Rebalancer::begin_chunk(flow, sender, assigned->holders), in_flight);
     --assigned->chunks;
     if (config_.rebalance.receive_throttle.count > 0) break;
   }
@@ -193,12 +231,17 @@ Task<bool> ChunkSenders::send_assigned_chunks(Assignment* assigned, Permits* in_
   co_return !is_blocked;
 }
 
-Process ChunkSenders::send_chunk(Rebalancer* table, std::size_t flow_index, Rebalancer::Chunk chunk,
+Process ChunkSenders::send_chunk(const Assignment* assigned, Rebalancer::Chunk chunk,
                                  Permits* in_flight) {
+  Rebalancer* const table = assigned->table;
+  const std::size_t flow_index = assigned->flow;
   const Rebalancer::Flow& flow = table->flows_[flow_index];
   for (bool is_due = true;;) {
     if (is_due) {
       if (const bool applied = co_await table->try_send_chunk(flow_index, chunk); applied) {
+        Progress& progress = progress_[static_cast<std::size_t>(assigned - assignments_.data())];
+        ++progress.applied_chunks;
+        progress.expected_s += chunk_times_of(*assigned).interval_s;
         if (simulation().history() != nullptr)
           simulation().history()->chunk_applied(this, flow.chunk);
         break;

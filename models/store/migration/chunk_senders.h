@@ -31,7 +31,8 @@ class ChunkSenders {
 
   /// Ends when all chunks are applied or, after an interruption, when none is in flight.
   Task<char> run();
-  /// Extrapolates the rate so far, but not beyond the throttles of the node that finishes last.
+  /// Extrapolates the rate so far if all senders stream at once, and else sums their turns. It is
+  /// never less than the throttles of the node that finishes last allow.
   /// `done` is the share of the bytes that has moved; above 0.
   double estimate_remaining_s(double done) const;
   /// All that the operation had to send at its start.
@@ -55,14 +56,24 @@ class ChunkSenders {
   /// Starts the assigned chunks in order, or one with a receive throttle. Each holds a permit until
   /// it is applied. Returns false if the flow must wait for a node that is down.
   Task<bool> send_assigned_chunks(Assignment* assigned, Permits* in_flight);
-  Process send_chunk(Rebalancer* table, std::size_t flow, Rebalancer::Chunk chunk,
-                     Permits* in_flight);
+  Process send_chunk(const Assignment* assigned, Rebalancer::Chunk chunk, Permits* in_flight);
+  double remaining_s_of_turns() const;
+  ChunkTimes chunk_times_of(const Assignment& assigned) const;
 
   std::vector<Rebalancer*> tables_;
   NodeStreams& streams_;
   const StoreConfig& config_;
   std::vector<Assignment> assignments_;  ///< the unsent chunks of all tables, sorted by sender
-  PlannedStreams planned_;
+  PlannedStreams planned_;               ///< in the order of assignments_
+  struct Progress {
+    std::uint64_t planned_chunks{};
+    std::uint64_t applied_chunks{};
+    double expected_s{};  ///< the ChunkTimes::interval_s of those, each at its time
+  };
+  std::vector<Progress> progress_;  ///< likewise
+  std::size_t sender_count_{};
+  /// The time of all turns so far, without the present time for each sender that is active.
+  double turns_s_{};
   std::size_t next_assignment_{};  ///< index in assignments_ for the next sender node
   std::size_t started_senders_{};
   std::size_t active_senders_{};

@@ -36,6 +36,26 @@ std::uint32_t NodeStreams::max_chunk_jobs(NodeId node) const {
   return cluster_[node].setup().servers / cluster_.config().node.contention.overprovisioning;
 }
 
+ChunkTimes NodeStreams::chunk_times(NodeId sender, NodeId destination, Bytes size,
+                                    Duration throttled_interval) const {
+  if (config_.instant) return {};
+  const double transmission_s =
+      seconds(transmission_time(size, cluster_.config().network.bandwidth));
+  ChunkTimes times{.interval_s = std::max(seconds(throttled_interval), transmission_s),
+                   .latency_s = transmission_s + seconds(cluster_.topology().latency(
+                                                     cluster_[sender].setup().rack,
+                                                     cluster_[destination].setup().rack))};
+  for (const NodeId node : {sender, destination}) {
+    const double job_s = seconds(cluster_.config().node.service.stream.mean()) *
+                         static_cast<double>(size.count) / 1024 *
+                         cluster_.condition(node).slowness / cluster_[node].setup().speed;
+    times.interval_s = std::max(times.interval_s, job_s / max_chunk_jobs(node));
+    times.latency_s += job_s;
+  }
+  times.interval_s = std::max(times.interval_s, times.latency_s / kMaxChunksInFlight);
+  return times;
+}
+
 NodeStreams::JobCost NodeStreams::measured_job_cost(NodeId node) const {
   if (node.index() >= nodes_.size() || nodes_[node.index()].job_time == Duration{0}) return {};
   const State& state = nodes_[node.index()];

@@ -14,6 +14,12 @@
 
 namespace shardsim {
 
+/// The mean times of a sender's chunks, if they wait for nothing but each other.
+struct ChunkTimes {
+  double interval_s{};  ///< between two of them
+  double latency_s{};   ///< from reading one to applying it
+};
+
 /// The state of each node that the migrations and rebuilds of all tables share: its throttles, its
 /// concurrent chunk jobs, and whether it still has its data.
 class NodeStreams {
@@ -84,6 +90,9 @@ class NodeStreams {
   /// service, so that requests do not queue behind chunks.
   Task<bool> run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work,
                            bool stores_chunk = false);
+  /// The slowest of `throttled_interval`, both nodes' CPUs, the network and the chunks in flight.
+  ChunkTimes chunk_times(NodeId sender, NodeId destination, Bytes size,
+                         Duration throttled_interval) const;
   JobCost measured_job_cost(NodeId node) const;
   void finish_rebuild_flow(NodeId node) {
     if (--(*this)[node].open_rebuild_flows == 0) on_rebuilt_(node);

@@ -53,8 +53,9 @@ bool LeaderBased::covers_all_partitions() {
   for (const Located& group : leadership_.group_locations()) {
     NodeId leader;
     if (leadership_.find_leader(group, leader) || cluster_.is_believed_up(leader)) continue;
-    has_all_leaders = false;
-    leadership_.begin_election(leadership_.find_or_add_replica_group(group));
+    const std::uint32_t index = leadership_.find_or_add_replica_group(group);
+    has_all_leaders = has_all_leaders && leadership_.can_hand_over(leadership_[index]);
+    leadership_.begin_election(index);
   }
   coverage_.is_full =
       has_all_leaders || (!config_.leader.full_coverage &&

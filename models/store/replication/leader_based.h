@@ -124,6 +124,8 @@ class LeaderBased final : public Replication {
   Process restore_preferred_leaders();
   Task<bool> transfer_catch_up_data(NodeId from, NodeId to, Bytes size);
   Task<bool> apply_missing_log_entry(GroupRef ref, NodeId node, Version version);
+  /// Returns false if the group has no such set, or needs the node in it.
+  bool remove_from_in_sync_set(ReplicaGroup& group, NodeId node) const;
   void remove_from_in_sync_sets(NodeId node);
   /// A fresh random-draw key for each try of background work. With a reused key, a lost message
   /// would be lost on every retry.

@@ -40,7 +40,7 @@ Process LeaderBased::catch_up_loop(NodeId node) {
     leadership_.refresh_replica_groups_for_epoch();
     drop_stale_replica_groups();
     // A member that lost its disk needs its data before it can take log entries.
-    if (!cluster_[node].is_up() || shards_.is_rebuilding(node)) {
+    if (!cluster_[node].is_up() || cluster_.is_stopping(node) || shards_.is_rebuilding(node)) {
       if (!cluster_[node].is_up() && cluster_.is_believed_up(node)) continue;
       remove_from_in_sync_sets(node);
       pause = std::min(pause * 2, kMaxCatchUpBackoff);
@@ -185,6 +185,17 @@ Process LeaderBased::restore_preferred_leaders() {
   restoring_leaders_ = false;
 }
 
+bool LeaderBased::remove_from_in_sync_set(ReplicaGroup& group, NodeId node) const {
+  if (config_.commits_on_majority() || config_.leader.commit == PrimaryCommit::none) return false;
+  const auto out = static_cast<MemberMask>(group.out | 1u << group.index_of(node));
+  // The last required backups stay in the set, so commits wait for their return.
+  const std::size_t backups = group.members.size() - 1;
+  const std::size_t required = std::min<std::size_t>(config_.leader.min_sync_backups, backups);
+  if (static_cast<std::size_t>(std::popcount(out)) + required > backups) return false;
+  group.out = out;
+  return true;
+}
+
 void LeaderBased::remove_from_in_sync_sets(NodeId node) {
   if (config_.commits_on_majority() || config_.leader.commit == PrimaryCommit::none) return;
   const std::vector<std::uint32_t> groups = lagging_groups_[node.index()];
@@ -192,14 +203,8 @@ void LeaderBased::remove_from_in_sync_sets(NodeId node) {
   for (const std::uint32_t group : groups) {
     if (generation != leadership_.placement_epoch_count()) return;
     ReplicaGroup& g = leadership_[group];
-    if (!leadership_.has_active_leader(g)) continue;
-    const auto out = static_cast<MemberMask>(g.out | 1u << g.index_of(node));
-    // The last required backups stay in the set, so commits wait for their return.
-    const std::size_t backups = g.members.size() - 1;
-    const std::size_t required = std::min<std::size_t>(config_.leader.min_sync_backups, backups);
-    if (static_cast<std::size_t>(std::popcount(out)) + required > backups) continue;
-    g.out = out;
-    commit_ready_entries({group, generation});
+    if (leadership_.has_active_leader(g) && remove_from_in_sync_set(g, node))
+      commit_ready_entries({group, generation});
   }
 }
 

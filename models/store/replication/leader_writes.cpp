@@ -58,6 +58,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
       }
     } else if (m != g.leader) {
       mark_replica_lagging(ref.group, node);
+      if (cluster_.is_stopping(node)) remove_from_in_sync_set(g, node);
     } else if (find_new_owner(request.record, leader, new_owner)) {
       LogEntry& entry = g.log[g.log.end() - 1];
       entry.owed = static_cast<MemberMask>(1u << m);
@@ -204,7 +205,7 @@ void LeaderBased::record_follower_ack(GroupRef ref, NodeId leader, NodeId member
                                       std::uint64_t log_end_index) {
   if (ref.generation != leadership_.placement_epoch_count()) return;
   ReplicaGroup& g = leadership_[ref.group];
-  if (!leadership_.has_active_leader(g)) {
+  if (!leadership_.has_active_leader(g) && !leadership_.is_leader_draining(g)) {
     // The leader crashed meanwhile and lost its pending requests. The next leader commits or
     // truncates the entry.
     mark_replica_lagging(ref.group, member);

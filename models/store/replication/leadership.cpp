@@ -69,7 +69,7 @@ bool Leadership::find_leader(const Located& partition_location, NodeId& node) co
   node = partition_location.replicas[0];
   return cluster_[node].is_up() &&
          cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
-         !should_step_down(partition_location.replicas, 0);
+         !should_step_down(partition_location.replicas, 0, 0);
 }
 
 bool Leadership::are_connected(NodeId a, NodeId b) const {
@@ -139,11 +139,18 @@ bool Leadership::begin_election(std::uint32_t replica_group) {
   if (g.electing) return true;
   const Node& leader = cluster_[g.members[g.leader]];
   const bool cut_off = leader.is_up() && leader.incarnation() == g.life;
+  const bool is_planned = g.lost_at == kNever && can_hand_over(g);
   if (g.lost_at == kNever) {
-    g.lost_at =
-        cut_off ? quorum_lost_at(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
+    g.lost_at = is_planned ? simulation().now()
+                : cut_off  ? quorum_lost_at(g.members, g.leader)
+                           : cluster_.down_since(g.members[g.leader]);
     if (RunHistory* history = simulation().history())
       history->activity_began(Activity::without_leader, ActivitySubject{&g}.id, g.lost_at, 1);
+  }
+  if (is_planned) {
+    g.electing = true;
+    hand_over(replica_group);
+    return true;
   }
   if (!can_elect_leader(g)) {
     if (cut_off) g.lost_at = kNever;  // the leader may resume when the partition heals
@@ -344,7 +351,7 @@ bool Leadership::restore_preferred_leader(std::uint32_t replica_group) {
   const ReplicaGroup& g = *groups_[replica_group];
   if (g.leader == 0) return true;
   const bool complete = ((g.empty | g.out) & 1u) == 0 && g.log.stored_end_index(0) == g.log.end();
-  if (g.electing || !complete || !has_active_leader(g) ||
+  if (g.electing || !complete || !has_active_leader(g) || cluster_.is_stopping(g.members[0]) ||
       !are_connected(g.members[g.leader], g.members[0])) {
     return false;
   }

@@ -51,6 +51,7 @@ struct ReplicaGroup {
   std::vector<std::coroutine_handle<>>
       waiting{};  ///< requests that wait for the end of the election
 
+  MemberMask lagging() const { return static_cast<MemberMask>(behind | out | empty); }
   std::size_t index_of(NodeId node) const {
     std::size_t i = 0;
     while (i < members.size() && members[i] != node) ++i;
@@ -100,7 +101,7 @@ class Leadership {
   bool has_active_leader(const ReplicaGroup& group) const {
     const Node& node = cluster_[group.members[group.leader]];
     return node.is_up() && node.incarnation() == group.life &&
-           !should_step_down(group.members, group.leader);
+           !should_step_down(group.members, group.leader, group.lagging());
   }
   /// The number of members that are up, or went down recently enough to still count toward the
   /// leader's lease.
@@ -126,6 +127,17 @@ class Leadership {
   Elected await_election(std::uint32_t replica_group) { return {*this, replica_group}; }
   /// Starts an election in a group without a leader; false if no member could win.
   bool begin_election(std::uint32_t replica_group);
+
+  /// Whether the last leader takes no new requests, but still finishes those that it has.
+  bool is_leader_draining(const ReplicaGroup& group) const {
+    const Node& node = cluster_[group.members[group.leader]];
+    return cluster_.is_stopping(node.id()) && node.is_up() && node.incarnation() == group.life;
+  }
+  /// Whether a group without a leader needs no election, since the last one has stopped as planned.
+  bool can_hand_over(const ReplicaGroup& group) const {
+    return cluster_.has_announced_stop(group.members[group.leader], group.life) &&
+           possible_successors(group.members, group.lagging()) != 0;
+  }
 
   /// One location of each replication group of this epoch, whether or not it has state.
   const std::vector<Located>& group_locations();
@@ -177,14 +189,23 @@ class Leadership {
   /// When the leader lost contact with a majority; kNever if it reaches one now.
   Time quorum_lost_at(const ReplicaSet& members, std::size_t leader) const;
   /// Whether the leader has been without a majority for the minimum election timeout. Its lease
-  /// then ends, and others may elect a new leader (Ongaro's thesis, section 6.2).
-  bool should_step_down(const ReplicaSet& members, std::size_t leader) const {
-    if (!cluster_.network().has_partition()) [[likely]]
+  /// then ends, and others may elect a new leader (Ongaro's thesis, section 6.2). A leader that is
+  /// stopping steps down as soon as it has a successor.
+  bool should_step_down(const ReplicaSet& members, std::size_t leader, MemberMask lagging) const {
+    if (cluster_.all_nodes_reachable()) [[likely]]
       return false;
+    if (cluster_.is_stopping(members[leader]) && possible_successors(members, lagging) != 0)
+      return true;
+    if (!cluster_.network().has_partition()) return false;
     const Time alone = quorum_lost_at(members, leader);
     return alone != kNever &&
            cluster_.simulation().now() >= alone + config_.leader.election_timeout_min;
   }
+
+  /// The members that do not lag, and that are connected to as many as a leader needs.
+  MemberMask possible_successors(const ReplicaSet& members, MemberMask lagging) const;
+  /// Makes a successor the leader once it has the entries in flight, or else runs an election.
+  Process hand_over(std::uint32_t replica_group);
 
   ReplicaGroup& add_replica_group(const GroupId& id);
   void begin_epoch();

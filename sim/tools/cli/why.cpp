@@ -109,6 +109,11 @@ Document root_cause_document(const Culprit& culprit, Bottleneck bottleneck) {
   } else if (culprit.before.has_high_error_rate()) {
     text = effect("errors", kErrorRate, &Symptoms::failed);
   }
+  if (culprit.before.recovery_s > 0) {
+    text += fmt::format("; recovery from {} to {}",
+                        format_value(kRecoveryTime, culprit.before.recovery_s),
+                        format_value(kRecoveryTime, culprit.after.recovery_s));
+  }
   Document doc;
   doc.value("Change", change, Verbosity::quiet).value("Effect", text, Verbosity::quiet);
   return doc.value("Drawback", culprit.price, Verbosity::quiet);
@@ -116,7 +121,10 @@ Document root_cause_document(const Culprit& culprit, Bottleneck bottleneck) {
 
 Json root_cause_json(const Culprit& culprit) {
   const auto symptoms = [](const Symptoms& s) {
-    return Json{{"slowest_us", s.slowest_us}, {"failed", s.failed}, {"consumer", s.consumer}};
+    return Json{{"slowest_us", s.slowest_us},
+                {"failed", s.failed},
+                {"consumer", s.consumer},
+                {"recovery_s", json_of_number(s.recovery_s)}};
   };
   return {{"setting", culprit.pointer},
           {"now", culprit.now.empty() ? Json{} : Json::parse(culprit.now)},

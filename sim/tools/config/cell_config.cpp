@@ -101,7 +101,8 @@ ScalableRate scalable_rate_of(const JsonValue& run, const Scenario& scenario,
   const JsonValue* steps = value_at(run, kRateTarget);
   double rate = workload.pace().second;
   const std::optional<VaryingRate> varying = time_scales_of(scenario).rate;
-  if (varying && (rate == 0 || varying->steps.empty())) rate = varying->usual.per_second;
+  if (varying && (rate == 0 || varying->steps.empty() || scenario.recovery.is_timeline()))
+    rate = varying->usual.per_second;
   if (varying && !varying->steps.empty() && steps != nullptr && !steps->is_array())
     rate = varying->peak.per_second;  // the constant that stands for a file
   return {rate, steps != nullptr && steps->is_array() ? scaled_rate_value(*steps, 1 / rate)

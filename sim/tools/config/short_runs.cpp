@@ -52,7 +52,7 @@ bool changes_in_window(const Scenario& shortened, Duration full_length) {
          std::ranges::any_of(scales.changes,
                              [&](const TimedChange& c) { return is_late(c.at, c.lasts); }) ||
          std::ranges::any_of(shortened.events,
-                             [&](const EventConfig& e) { return is_late(e.at, e.lasting); });
+                             [&](const EventConfig& e) { return is_late(e.at, e.length()); });
 }
 
 }  // namespace

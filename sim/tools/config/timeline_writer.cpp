@@ -14,6 +14,7 @@
 
 #include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/config/text.h"
 #include "sim/config/value_origin.h"
 #include "sim/scenario/run.h"
@@ -68,6 +69,8 @@ class TimelineWriter {
       raise_rate_of(name.substr(kRates.size()), value);
     } else if (name.starts_with("crash node") || name.starts_with("slow node")) {
       add_node_fault(split_at_any_of<std::string>(entry.what, " "));
+    } else if (name.starts_with("restart ")) {
+      return add_restart(split_at_any_of<std::string>(entry.what, " "));
     } else {
       add_challenge(name, equals == std::string::npos ? std::nullopt : std::optional{value});
     }
@@ -76,7 +79,10 @@ class TimelineWriter {
   }
 
   void finish(Duration first) {
-    name_other_events();
+    // The config's own events keep their rows, and the run must reach them.
+    for (const EventName& event : events_of_endless_run(normal_.config))
+      add_name(event.at, event.name);
+    if (restart_ != nullptr) reach_last_restart();
     if (run_.find("duration") == nullptr) {
       set_value(run_, "/duration", json_time(last_ + kMaxTimeToSettle));
       set_value(run_, "/recovery/ends_run", JsonValue::of_bool(true));
@@ -118,14 +124,28 @@ class TimelineWriter {
              "end that with 'for'");
   }
 
-  /// The config's own events keep their rows, and the run must reach them.
-  void name_other_events() {
-    JsonValue endless = normal_.config;
-    set_value(endless, "/duration", json_time(stated_duration().value_or(std::chrono::hours{24})));
+  /// Empty if the config has errors, which the reader reports.
+  std::vector<EventName> events_of_endless_run(JsonValue config) const {
+    set_value(config, "/duration", json_time(stated_duration().value_or(std::chrono::hours{24})));
     const ReadScenario read =
-        read_scenario(endless, config_.file, config_.folder, *config_.registries);
-    if (!read.report.errors.empty()) return;
-    for (const EventName& event : timed_events_of(read.scenario)) add_name(event.at, event.name);
+        read_scenario(config, config_.file, config_.folder, *config_.registries);
+    return read.report.errors.empty() ? timed_events_of(read.scenario) : std::vector<EventName>{};
+  }
+
+  /// The turns of a restart are known only with the cluster's size at its time.
+  void reach_last_restart() {
+    entry_ = restart_;
+    const std::vector<EventName> events = events_of_endless_run(run_);
+    if (events.empty()) return;
+    last_ = std::max(last_, events.back().at);
+    if (events.size() > kMaxMeasuredEvents)
+      refuse(fmt::format("its {} events take {}, and a timeline has at most {}", events.size(),
+                         readable_seconds(seconds(last_)), kMaxMeasuredEvents),
+             "'restart node 3' shows one turn, and a duration the first ones");
+    // Each turn has its own name; this one marks the run as a timeline.
+    const auto first = std::ranges::find(events, restart_->at, &EventName::at);
+    if (first != events.end() && value_at(run_, "/recovery/names") == nullptr)
+      add_name(first->at, first->name);
   }
 
   /// Errors in the value then point to the entry.
@@ -172,6 +192,18 @@ class TimelineWriter {
     set_value(event, "/" + words[0], JsonValue::of_array({option_value(words[2], "")}));
     if (is_slow) set_value(event, "/factor", json_real(*factor));
     add_timed_list("/events", JsonValue::of_array({event}));
+  }
+
+  /// "restart node 3", "restart all"
+  void add_restart(std::vector<std::string> words) {
+    std::erase(words, "");
+    if (words.size() != (words[1] == EventConfig::kAllNodes ? 2U : 3U) ||
+        (words.size() == 3 && words[1] != "node"))
+      return refuse("it names no node", "write 'restart node 3' or 'restart all'");
+    JsonValue event = JsonValue::of_object();
+    set_value(event, "/restart", JsonValue::of_array({JsonValue::of_string(words.back())}));
+    add_timed_list("/events", JsonValue::of_array({event}));
+    restart_ = entry_;
   }
 
   /// A multiple of `normal_per_s`, or a rate, as a multiple of that; NaN after an error.
@@ -284,7 +316,8 @@ class TimelineWriter {
       append_unique(names, challenge.name);
       if (!challenge.strength.name.empty()) append_unique(names, challenge.strength.name + "=N");
     }
-    names.insert(names.end(), {"crash node N", "slow node N 6x", "rate=3x", "rates.OPERATION=3x"});
+    names.insert(names.end(), {"crash node N", "slow node N 6x", "restart node N", "restart all",
+                               "rate=3x", "rates.OPERATION=3x"});
     refuse(fmt::format("there is no event \"{}\"", name), "one of " + join_with_commas(names));
   }
 
@@ -329,8 +362,9 @@ class TimelineWriter {
   const ConfigErrors& errors_;
   const Point normal_{.config = run_, .values = {}};
   const double rate_{constant_rate_of(normal_, config_)};
-  const TimelineEntry* entry_{};   ///< the one that is being written
-  std::optional<Duration> lasts_;  ///< its duration, or that of its challenge
+  const TimelineEntry* entry_{};    ///< the one that is being written
+  std::optional<Duration> lasts_;   ///< its duration, or that of its challenge
+  const TimelineEntry* restart_{};  ///< the last one
   Duration last_{};
   std::vector<RateChange> rate_changes_;
   std::map<std::string_view, const TimelineEntry*> timed_by_;

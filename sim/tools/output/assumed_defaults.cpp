@@ -421,6 +421,10 @@ class AssumedDefaults {
         add_value("/clients/batch_timeout", "{} for batch work", relevance);
       add_value("/clients/retries", "up to {} retries", relevance);
     }
+    // A queue that takes longer than the timeout is full of requests that nobody waits for.
+    if (setup_.run()[kRecoveryTime] > 0 &&
+        (setup_.run()["/metrics/requests/failed/rejected"] > 0 || setup_.run()[kWastedWork] > 0.5))
+      add_value("/cluster/node/queue", "queues of {} jobs", decisive);
     if (setup_.is_swept("/cluster/node/database")) return;
     // A shard list can set this default after the config has been read.
     if (nodes_marked_down && !setup_.is_swept("/store/shards")) add_failure_detection(relevance);

@@ -75,10 +75,9 @@ DataTable table_of_event_rows(const std::vector<EventRow>& rows) {
       [](const EventRow& r) { return r.is_before ? "" : recovery_text(r.event); });
   add("errors", Align::right, [](const EventRow& r) { return readable_count(r.event.errors); });
   add("worst p99", Align::right, [](const EventRow& r) {
-    return std::isnan(r.event.worst_p99_us) ? ""
-                                            : fmt::format("{} {}", r.event.worst_operation,
-                                                          format_value(kP99, r.event.worst_p99_us));
+    return std::isnan(r.event.worst_p99_us) ? "" : format_value(kP99, r.event.worst_p99_us);
   });
+  add("of", Align::left, [](const EventRow& r) { return r.event.worst_operation; });
   add("demand", Align::right, [](const EventRow& r) {
     return std::isnan(r.event.demand)
                ? ""
@@ -122,9 +121,7 @@ DataTable table_of_recoveries(const std::vector<EventRow>& rows) {
 }  // namespace
 
 std::string recovery_text(const EventMetrics& event) {
-  return std::isinf(event.recovery_s)   ? "never"
-         : std::isnan(event.recovery_s) ? "unknown"
-                                        : event_time_text(event.recovery_s);
+  return std::isnan(event.recovery_s) ? "unknown" : format_value(kRecoveryTime, event.recovery_s);
 }
 
 const EventMetrics* worst_event_of(const PointRuns& design) {

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/readable.h"
+#include "sim/metrics/event_metrics.h"
 #include "sim/metrics/move_times.h"
 #include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/charts.h"
@@ -303,6 +304,15 @@ class RunFormatter {
     doc_.value("Routers", describe_router_cores(m_, m_[kOfferedRate], limit));
   }
 
+  bool has_event_during_move(const std::string& operation) const {
+    const double start_s = m_[operation + "/start_s"];
+    const double end_s = start_s + m_[operation + "/duration_s"];
+    return m_.events() != nullptr &&
+           std::ranges::any_of(m_.events()->events, [&](const EventMetrics& event) {
+             return event.at_s > start_s && event.at_s < end_s;
+           });
+  }
+
   /// The summary states any loss.
   void write_durability(const Json& config) {
     const auto is_crash = [](const Json& event) {
@@ -412,6 +422,7 @@ class RunFormatter {
     for (std::size_t i = 0; i < std::min(listed, kMaxVerbose); ++i) {
       doc_.value("Rebalancing", describe_rebalancing(path(i)),
                  count > 2 ? Verbosity::verbose : Verbosity::quiet);
+      if (has_event_during_move(path(i))) continue;  // the table of events tells them apart
       std::vector<std::string> effects;
       for (const auto& [name, unused] : m_.json(path(i) + "/p99_us").items()) {
         const double before = m_[path(i) + "/p99_us/" + name + "/before"];

@@ -6,6 +6,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/products/products.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/assumed_defaults.h"
 #include "sim/tools/output/event_text.h"
@@ -114,6 +115,10 @@ std::string describe_events_and_faults(const SetupSettings& setup) {
     parts.insert(parts.end(), own.begin(), own.end());
   };
   add("events", setup.scenario().events, describe_event);
+  if (!setup.scenario().events.empty() && !setup.is_swept("/workload")) {
+    add("changes", time_scales_of(setup.scenario()).changes,
+        [](const TimedChange& change) { return change.name + " at " + text_of(change.at); });
+  }
   add("faults", setup.scenario().faults, describe_random_fault);
   return join_with_commas(parts);
 }

@@ -66,6 +66,11 @@ Measurement measurement_of(const PointRuns& point, std::span<const Expectation> 
                    .operations = operation_errors_over_seeds(point),
                    .metrics = bounded_metrics_of(slo, point),
                    .has_requests = !point.measured_no_request()};
+  if (const auto miss = miss_after_event(kErrorRate, goal_of(slo).allowed_error_rate(), point);
+      miss && !(seen.error_rate > goal_of(slo).allowed_error_rate())) {
+    seen.error_rate = miss->value;
+    seen.event_of_errors = miss->event;
+  }
   for (const MeasuredHarm& harm : harms_of(point, harms())) {
     if (harm.kind == HarmKind::data_loss)
       seen.losses.push_back({harm.label + (": " + harm.value_text())});

@@ -75,6 +75,8 @@ std::string format_value(const std::string& metric_pointer, double value) {
   const Dimension dimension = dimension_of_metric(metric_pointer);
   if (dimension == Dimension::share) return format_percent(value);
   if (dimension == Dimension::microseconds) return format_duration(value / 1e6);
+  if (metric_pointer == kRecoveryTime && (value == 0 || std::isinf(value)))
+    return value == 0 ? "0s" : "never";
   if (dimension == Dimension::seconds) return format_duration(value);
   if (dimension == Dimension::ops_per_s) return format_rate(value);
   return readable_metric(metric_pointer, value);

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "sim/config/readable.h"
+#include "sim/metrics/event_metrics.h"
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/tools/results/metric_text.h"
 
@@ -60,13 +61,48 @@ Numbers bounded_metrics_of(std::span<const Expectation> slo, const PointRuns& po
 
 bool SloCheck::met() const { return is_skipped || measured_bound_of(*part, value).is_met(); }
 
+std::optional<ValueAfterEvent> miss_after_event(const std::string& metric, double limit,
+                                                const PointRuns& point) {
+  std::vector<ValueAfterEvent> means;
+  for (const RunRecord* run : point.runs) {
+    const RunEvents* own = run->metrics.events();
+    if (own == nullptr) continue;
+    means.resize(std::max(means.size(), own->events.size()));
+    for (std::size_t i = 0; i < own->events.size(); ++i) {
+      const auto judged = own->events[i].judged_values.find(metric);
+      if (judged == own->events[i].judged_values.end()) continue;
+      means[i].value += judged->second / static_cast<double>(point.runs.size());
+      means[i].event = own->events[i].name;
+    }
+  }
+  const auto worst = std::ranges::max_element(means, {}, &ValueAfterEvent::value);
+  if (worst == means.end() || !(worst->value > std::fmax(limit, point.mean(metric)))) return {};
+  return *worst;
+}
+
+namespace {
+
+std::optional<ValueAfterEvent> miss_of_condition_after_event(const Expectation& condition,
+                                                             const PointRuns& point) {
+  return miss_after_event(slo_metric(condition), condition.at_most.value_or(kInfinite), point);
+}
+
+}  // namespace
+
 double mean_slo_metric_value(const Expectation& condition, const PointRuns& point) {
+  if (const auto miss = miss_of_condition_after_event(condition, point)) return miss->value;
   const double value = point.mean(slo_metric(condition));
   const bool is_capped = bound_of_demand(point, slo_metric(condition)) == DemandBound::lower;
   return is_capped && condition.at_most && value <= *condition.at_most ? kUnknown : value;
 }
 
 double measured_slo_metric_value(const Expectation& condition, const MetricValues& run) {
+  if (run.events() != nullptr) {
+    const RunRecord record{.status = RunStatus::ok, .metrics = run};
+    if (const auto miss =
+            miss_of_condition_after_event(condition, {.values = {}, .runs = {&record}}))
+      return miss->value;
+  }
   return run.find(slo_metric(condition)).value_or(NAN);
 }
 
@@ -100,9 +136,10 @@ std::string SloCheck::text() const {
   const std::string label = metric_label(slo_metric(*part));
   if (is_skipped) return label + " does not apply";
   if (std::isnan(value)) return label + " not measured";
-  return fmt::format("{} {} {} {}{}", label, format_table_value(part->metric, value), sign,
+  return fmt::format("{} {} {} {}{}{}", label, format_table_value(part->metric, value), sign,
                      readable_bound(part->metric, slo_bound(*part)),
-                     part->assumed.empty() ? "" : " (" + part->assumed + ")");
+                     part->assumed.empty() ? "" : " (" + part->assumed + ")",
+                     event.empty() ? "" : " after \"" + event + '"');
 }
 
 std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point) {
@@ -114,11 +151,12 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
         !(value > 0) &&
         judge({.metrics = bounded_metrics_of({&part, 1}, point)}, goal_of({&part, 1}))
             .bounds.empty();
-    checks.push_back({&part, value,
-                      is_skipped          ? 0
-                      : std::isnan(usage) ? HUGE_VAL
-                                          : usage,
-                      is_skipped});
+    checks.push_back(
+        {&part, value,
+         is_skipped          ? 0
+         : std::isnan(usage) ? HUGE_VAL
+                             : usage,
+         is_skipped, miss_of_condition_after_event(part, point).value_or(ValueAfterEvent{}).event});
   }
   std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);
   return checks;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -16,8 +17,18 @@ namespace shardsim {
 /// The JSON pointer of the metric that an SLO condition bounds, and its value in a run.
 std::string slo_metric(const Expectation& condition);
 double measured_slo_metric_value(const Expectation& condition, const MetricValues& run);
-/// Its mean over the seeds. NaN also for a capped demand, which cannot prove an upper bound.
+/// Its mean over the seeds, or that of an event's interval that misses the bound by more. NaN also
+/// for a capped demand, which cannot prove an upper bound.
 double mean_slo_metric_value(const Expectation& condition, const PointRuns& point);
+
+/// A metric in the interval of one event; see EventMetrics::judged_values.
+struct ValueAfterEvent {
+  double value{};  ///< the mean over the seeds
+  std::string event{};
+};
+/// The event in which a metric is highest, if it exceeds both `limit` and the whole run's value.
+std::optional<ValueAfterEvent> miss_after_event(const std::string& metric, double limit,
+                                                const PointRuns& point);
 
 Goal goal_of(std::span<const Expectation> slo);
 /// What judge() needs of a point for these bounds; see Measurement::metrics.
@@ -32,8 +43,9 @@ double slo_value_to_bound_ratio(const Expectation& condition, const MetricValues
 struct SloCheck {
   const Expectation* part{};
   double value{};
-  double usage{};     ///< the value relative to the bound
-  bool is_skipped{};  ///< it bounds an operation, a lag or a move that the runs lack
+  double usage{};       ///< the value relative to the bound
+  bool is_skipped{};    ///< it bounds an operation, a lag or a move that the runs lack
+  std::string event{};  ///< whose interval has that value; empty for the whole run
   bool met() const;
   std::string text() const;  ///< "get p99 4.28ms < 15ms"
 };

@@ -288,8 +288,9 @@ SweepValues override_values(const ConfigOverrides& overrides, std::vector<Proble
           {.what = "must be KEY=VALUE, such as cluster.nodes=20", .place = "--set " + set});
       continue;
     }
-    values.emplace_back(to_json_pointer(set.substr(0, at)),
-                        option_value(set.substr(at + 1), "--set"));
+    const std::string setting = to_json_pointer(set.substr(0, at));
+    values.emplace_back(
+        setting, option_value(set.substr(at + 1), setting == kTimelineSetting ? "--at" : "--set"));
   }
   values.insert(values.end(), overrides.values.begin(), overrides.values.end());
   if (!overrides.rank_by.empty()) {

@@ -23,7 +23,8 @@ Symptoms measure_symptoms(const RunRecord& run) {
   // A run fails if the change does not suit the config.
   if (!run.error.empty()) return {.slowest_us = HUGE_VAL, .failed = 1, .consumer = HUGE_VAL};
   Symptoms s{.failed = run.metrics[kErrorRate],
-             .consumer = run.metrics.value_or(kMaxConsumerUtilization, 0)};
+             .consumer = run.metrics.value_or(kMaxConsumerUtilization, 0),
+             .recovery_s = run.metrics[kRecoveryTime]};
   for (const std::string part :
        {"client_wait", "network", "queue", "retry", "service", "straggler", "lock"}) {
     const double us = run.metrics["/metrics/requests/latency_parts_us/slowest_1_percent/" + part];
@@ -84,6 +85,15 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   for (std::size_t i = 1; i < runs.size(); ++i) {
     remaining.push_back(
         remaining_symptom_fraction(diagnosis.what, before, measure_symptoms(runs[i])));
+  }
+  // A change that ends a lasting failure beats any that only eases it.
+  const auto recovers = [](const RunRecord& run) {
+    return std::isfinite(measure_symptoms(run).recovery_s);
+  };
+  if (std::isinf(before.recovery_s) && std::ranges::any_of(runs, recovers)) {
+    for (std::size_t i = 1; i < runs.size(); ++i) {
+      if (!recovers(runs[i])) remaining[i - 1] = HUGE_VAL;
+    }
   }
   const double tied = kTieFactor * std::ranges::min(remaining);
   const auto found =

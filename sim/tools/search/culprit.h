@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/metrics/metric_sink.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/results/bottleneck.h"
@@ -15,6 +16,7 @@ struct Symptoms {
   double slowest_us{};  ///< the mean latency of the slowest 1% of the completed requests
   double failed{};      ///< the error rate
   double consumer{};    ///< the utilization of the most loaded log consumer; 0 without a log
+  double recovery_s{kUnknown};  ///< the longest; unknown without events
 
   /// Whether errors matter more than latency.
   bool has_high_error_rate() const { return failed > 0.01; }

@@ -75,10 +75,6 @@ DesignCapacity::DesignCapacity(const ConfigFile& config, std::size_t point,
       options_(options),
       after_full_trial_(std::move(after_full_trial)),
       design_(SearchedDesign::in_challenges(config, point, options.rate.has_value())) {
-  if (config.first->recovery.is_timeline() && time_scales_of(*config.first).rate)
-    throw UsageError(config.file +
-                     ": the search sets the rate, so a timeline cannot change it; remove that "
-                     "event, and compare the limit with its peak");
   // Several challenges have no common bound from which another seed's limit would follow.
   const bool has_one_limit = options.rate || design_.challenges().size() > 1;
   by_seed_.resize(has_one_limit

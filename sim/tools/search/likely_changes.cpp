@@ -37,8 +37,7 @@ class LikelyChanges {
     if (cause == Bottleneck::migration) propose_slower_migration();
     if (cause == Bottleneck::all_nodes || m_.value_or(kMeanCpuDemand, 0) > 1) propose_more_nodes();
     if (m_[kWastedWork] > 0.5 && !scenario_.has_static_cluster_and_placement())
-      add_candidate_setting_change("a retry budget", "/clients/retry_budget", "{}",
-                                   "fewer failed attempts are retried");
+      propose_end_of_retry_storm();
     if (cause == Bottleneck::straggler || cause == Bottleneck::distance) propose_faster_reads();
     if (cause == Bottleneck::throttled || m_[kCapacityUtilization] > kTargetMeanCpu)
       propose_more_capacity_units();
@@ -87,6 +86,16 @@ class LikelyChanges {
                                     std::string drawback = {}) {
     all_.push_back(
         {std::move(name), {{std::move(setting), fmt::format("{}", json)}}, std::move(drawback)});
+  }
+
+  void propose_end_of_retry_storm() {
+    add_candidate_setting_change("a retry budget", "/clients/retry_budget", "{}",
+                                 "fewer failed attempts are retried");
+    add_candidate_setting_change("shedding by deadline", "/cluster/node/shedding", R"("deadline")",
+                                 "requests must carry their deadline to the nodes");
+    if (scenario_.clients.retries > 0)
+      add_candidate_setting_change("no retries", "/clients/retries", "0",
+                                   "every failed attempt is an error");
   }
 
   /// The fault stays, and requests do without the node.
@@ -322,7 +331,8 @@ bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting) {
   return (is(hot_key, hot_core) && begins("/store") && !begins("/store/placement")) ||
          (is(row_lock) && begins("/store/mitigations", "/cluster/node/lock_hold")) ||
          (is(hot_partition) && begins("/store")) || (is(uneven) && begins("/store/placement")) ||
-         (is(all_nodes) && begins("/cluster/nodes", "/clients/retry_budget")) ||
+         (is(all_nodes) && begins("/cluster/nodes", "/clients/retry_budget", "/clients/retries",
+                                  "/cluster/node/shedding")) ||
          (is(routers) && (begins("/cluster/routers") || begins("/store/caches"))) ||
          (is(empty_cache) && begins("/store/mitigations", "/store/caches", "/cluster/nodes")) ||
          (is(bursts) && begins("/cluster/node/queue")) ||

@@ -129,7 +129,7 @@ SearchedDesign::SearchedDesign(const ConfigFile& origin, JsonValue run)
     repeat_after_s_ = seconds(parse_duration(*repeat).value.value_or(Duration{0}));
   if (scenario.system_properties().has_leaders && !scenario.has_node_failures())
     quick_failover_ = quick_failover_in(resolved);
-  hold_judged_peak(run_, scenario);
+  if (!scenario.recovery.is_timeline()) hold_judged_peak(run_, scenario);
   read_rate(scenario, *workload);
   read_course(scenario, *workload);
 }

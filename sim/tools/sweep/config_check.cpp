@@ -40,6 +40,7 @@ void estimate_events_and_memory(const ConfigFile& config, const std::vector<RunE
 void list_events_skipped_by_check(const Scenario& scenario, std::vector<std::string>& events) {
   for (const EventConfig& e : scenario.events) {
     if (e.crashes_nodes()) append_unique(events, "crashes");
+    if (!e.restart.empty()) append_unique(events, "restarts");
     if (!e.caches().empty()) append_unique(events, "the loss of caches");
     if (!e.pause.empty()) append_unique(events, "pauses");
     if (e.has_partition || !e.cut_off.empty()) append_unique(events, "network partitions");

@@ -85,8 +85,7 @@ std::optional<Guarantees::Capacity> capacity_of(const std::vector<ResolvedValue>
 bool is_fault_free(const Scenario& scenario) {
   return scenario.faults.empty() && scenario.cluster.network.loss == 0 &&
          std::ranges::none_of(scenario.events, [](const EventConfig& e) {
-           return e.crashes_nodes() || !e.pause.empty() || !e.cut_off.empty() || e.has_partition ||
-                  e.loss || !e.crash_caches.empty();
+           return e.makes_nodes_unreachable() || e.loss || !e.crash_caches.empty();
          });
 }
 
@@ -153,7 +152,7 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
     // later. So nothing is guaranteed once a node stops.
     const bool no_node_stops =
         scenario.faults.empty() && std::ranges::all_of(scenario.events, [](const EventConfig& e) {
-          return e.crash.empty() && e.outage.empty() && e.pause.empty();
+          return e.crash.empty() && e.restart.empty() && e.outage.empty() && e.pause.empty();
         });
     p.write_quorum = no_node_stops ? p.replicas : 0;
     p.read_quorum = leader ? p.write_quorum : 0;
@@ -188,7 +187,7 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
     // that only they have is lost. With a write quorum of 1, one node suffices.
     std::size_t away = 0;
     for (const EventConfig& e : scenario.events) {
-      away += e.crash.size() + e.pause.size() + e.cut_off.size() +
+      away += e.crash.size() + e.restarted.size() + e.pause.size() + e.cut_off.size() +
               e.outage.size() * scenario.cluster.nodes;
     }
     if (away > 1 || p.write_quorum == 1) p.lost_disks += static_cast<std::uint32_t>(away);

@@ -44,10 +44,11 @@ bool add_multi_key_operation(Plan& p, Draws& d, std::string_view name) {
   return true;
 }
 
+/// A third of them are planned restarts.
 bool crash_temporarily(Plan& p, Draws& d) {
   for (const std::uint64_t at : draw_event_times(p, d, 5)) {
-    p.event(at, fmt::format("\"crash\": [{}], \"for\": \"{}us\"", p.draw_member(d, at),
-                            p.draw_duration_us(d, 1, 300)));
+    p.event(at, fmt::format("\"{}\": [{}], \"for\": \"{}us\"", at % 3 == 0 ? "restart" : "crash",
+                            p.draw_member(d, at), p.draw_duration_us(d, 1, 300)));
   }
   return true;
 }
