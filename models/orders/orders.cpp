@@ -159,7 +159,9 @@ void Orders::describe_metrics(MetricSink& sink) const {
   OrderCounts counts = counts_;
   counts.longest_doubt =
       in_doubt_time_.distribution_at(cluster_.simulation().now()).max_duration().value_or(0ns);
-  describe_order_metrics(counts, {outbox_.pending_record_count(), count_unindexed_orders()},
+  describe_order_metrics(counts,
+                         {outbox_.pending_record_count(),
+                          sink.wants_only_background_work() ? 0 : count_unindexed_orders()},
                          outbox_.lag_including_pending(), sink);
 }
 

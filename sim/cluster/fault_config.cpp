@@ -229,8 +229,7 @@ void resolve_restarts(std::vector<EventConfig>& events, std::uint32_t cluster_no
     std::uint32_t nodes = cluster_nodes;
     std::vector<std::uint32_t> removed;
     for (const EventConfig& earlier : events) {
-      if (earlier.at >= event.at) continue;
-      nodes += earlier.add_nodes.value_or(0);
+      if (earlier.at < event.at) nodes += earlier.add_nodes.value_or(0);
       removed.append_range(earlier.remove);
     }
     for (std::uint32_t node = 0; node < nodes; ++node) {

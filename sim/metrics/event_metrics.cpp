@@ -23,6 +23,8 @@ void describe_time_between_events(const EventMetrics& event, MetricSink& sink) {
   sink.number(
       "demand_fraction", event.demand,
       "The demand on the most loaded resource, without migrations; above 1 in an overload.");
+  sink.text("resource", description_of(event.resource).name,
+            "That resource, as in `demand.resources`.");
   sink.flag("is_demand_capped", event.is_demand_capped,
             "Whether saturation makes that demand a lower bound.");
   sink.number("min_hit_fraction", event.min_hit_ratio,
@@ -86,6 +88,7 @@ EventMetrics event_from_json(const nlohmann::ordered_json& json) {
           .worst_p99_us = number(json, "worst_p99_us"),
           .worst_operation = text(json, "worst_operation"),
           .demand = number(json, "demand_fraction"),
+          .resource = resource_kind_named(text(json, "resource")),
           .is_demand_capped = flag(json, "is_demand_capped"),
           .backlog = text(backlog, "name"),
           .peak_backlog = number(backlog, "peak"),

@@ -7,6 +7,7 @@
 
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/metrics/resource_kinds.h"
 
 namespace shardsim {
 
@@ -18,6 +19,7 @@ struct EventMetrics {
   double worst_p99_us{kUnknown};
   std::string worst_operation{};
   double demand{kUnknown};
+  ResourceKind resource{};  ///< which has that demand
   bool is_demand_capped{};
   std::string backlog{};  ///< its label; empty if all stay at their levels
   double peak_backlog{kUnknown};

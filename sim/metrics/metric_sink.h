@@ -68,6 +68,9 @@ class MetricSink {
  public:
   virtual ~MetricSink() = default;
 
+  /// Whether it reads nothing but background work, so that other costly values may be omitted.
+  virtual bool wants_only_background_work() const { return false; }
+
   virtual void integer(std::string_view metric_name, std::uint64_t value,
                        std::string_view description) = 0;
   /// Emits a number. In a result, NaN becomes null and infinity becomes "Infinity".

@@ -15,7 +15,9 @@ class BacklogSink final : public MetricSink {
   std::vector<Backlog> backlogs;
   std::map<std::string, double> losses;
   std::span<Backlog> updated;  ///< unless it is empty, it gets the values, and nothing is added
+  bool wants_losses{};
 
+  bool wants_only_background_work() const override { return !wants_losses; }
   void integer(std::string_view, std::uint64_t value, std::string_view) override {
     last_ = {"", static_cast<double>(value), false};
   }
@@ -29,7 +31,7 @@ class BacklogSink final : public MetricSink {
       backlog.value = backlog.label == label ? last_.value : backlog.value;
   }
   void mark_as_harm(const HarmDeclaration& harm) override {
-    if (harm.kind == HarmKind::data_loss && updated.empty()) losses[harm.label] = last_.value;
+    if (harm.kind == HarmKind::data_loss && wants_losses) losses[harm.label] = last_.value;
   }
   void text(std::string_view, std::string_view, std::string_view) override {}
   void flag(std::string_view, bool, std::string_view) override {}
@@ -63,6 +65,7 @@ void update_backlogs(const System& system, std::span<Backlog> backlogs) {
 
 std::map<std::string, double> data_losses_of(const System& system) {
   BacklogSink sink;
+  sink.wants_losses = true;
   system.describe_metrics(sink);
   return std::move(sink.losses);
 }

@@ -35,6 +35,12 @@ std::vector<Duration> starts_of_phases(const std::vector<EventName>& phases) {
   return starts;
 }
 
+double queued_jobs_of(const Cluster& cluster) {
+  double jobs = 0;
+  for (std::uint32_t i = 0; i < cluster.size(); ++i) jobs += cluster[NodeId{i}].queue_length();
+  return jobs;
+}
+
 }  // namespace
 
 RunEvents MeasuredEvents::metrics() const {
@@ -42,6 +48,7 @@ RunEvents MeasuredEvents::metrics() const {
   for (std::size_t phase = 0; phase < phases_.size(); ++phase) {
     EventMetrics event = phases_[phase];
     event.demand = demands_[phase].peak.demand;
+    event.resource = demands_[phase].peak.resource;
     event.is_demand_capped = demands_[phase].is_capped;
     if (phase == 0 && has_baseline_) {
       if (!std::isnan(event.worst_p99_us)) run.before = event;
@@ -74,6 +81,7 @@ std::unique_ptr<EventWatch> EventWatch::of_run(const Scenario& scenario, const P
 
 EventWatch::EventWatch(const Scenario& scenario, const Parts& parts, std::vector<EventName> events)
     : scenario_(scenario),
+      cluster_(parts.cluster),
       system_(parts.system),
       has_baseline_(events[0].at > kBesideEvent),
       phases_(with_baseline(scenario, std::move(events))),
@@ -107,6 +115,7 @@ void EventWatch::observe(Duration now, const CacheReads& cache) {
   }
   if (!scenario_.recovery.ends_run || now < next_decision_) return;
   next_decision_ = now + kBetweenDecisions;
+  if (!queued_at_first_decision_) queued_at_first_decision_ = queued_jobs_of(cluster_);
   ends_run_ = is_last_event_decided(now);
 }
 
@@ -137,7 +146,7 @@ PhaseJudge EventWatch::phase_judge(Duration now) const {
 }
 
 /// It has settled after five healthy seconds. It will not if it still misses on saturated machines
-/// after twice that time, and after any time that the design needs to adapt.
+/// after twice that time, and after any time that the design needs to adapt, unless queues drain.
 bool EventWatch::is_last_event_decided(Duration now) const {
   const std::size_t last = phases_.size() - 1;
   std::vector<JudgedInterval> judged;
@@ -148,7 +157,9 @@ bool EventWatch::is_last_event_decided(Duration now) const {
   const double adapts_s =
       seconds(scenario_.system_part<RunEstimates>().sample_rules(false).adapts_in +
               scenario_.system_properties().failover_time);
-  return meter_.peak(now).of_machines.demand > kSaturated &&
+  constexpr double kDrained = 0.9;
+  const bool drains = queued_jobs_of(cluster_) < kDrained * queued_at_first_decision_.value_or(0);
+  return !drains && meter_.peak(now).of_machines.demand > kSaturated &&
          elapsed_s >= 2 * seconds(kHealthyTime) + adapts_s;
 }
 

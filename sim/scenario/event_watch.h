@@ -72,6 +72,7 @@ class EventWatch {
                               double scale) const;
 
   const Scenario& scenario_;
+  const Cluster& cluster_;
   const System& system_;
   bool has_baseline_;
   std::vector<EventName> phases_;
@@ -85,6 +86,7 @@ class EventWatch {
   Duration meter_begins_;                                       ///< the next time at which it does
   std::vector<std::optional<PhaseDemandMeter::Peak>> demands_;  ///< of the phases that have ended
   Duration next_decision_;
+  std::optional<double> queued_at_first_decision_;  ///< the jobs on all nodes
   bool ends_run_{};
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <string>
 #include <utility>
@@ -152,6 +153,22 @@ bool PhaseJudge::has_backlog(std::size_t interval, double rate, EventMetrics& ev
   return is_above;
 }
 
+bool PhaseJudge::is_passing_backlog(std::size_t interval, const Span& whole) const {
+  constexpr Duration kLasting = std::chrono::seconds{1};
+  const std::vector<EventIntervals::Interval>& intervals = requests_.intervals();
+  const auto is_behind = [&](std::size_t i) {
+    EventMetrics ignored;
+    return has_backlog(i, rate_in(whole), ignored);
+  };
+  if (!is_behind(interval)) return false;
+  std::size_t first = interval;
+  std::size_t last = interval;
+  const auto is_brief = [&] { return intervals[last].end - intervals[first].end < kLasting; };
+  while (is_brief() && first > whole.first && is_behind(first - 1)) --first;
+  while (is_brief() && last + 1 < whole.end && is_behind(last + 1)) ++last;
+  return is_brief() && intervals[first].start - intervals[whole.first].start >= kLasting;
+}
+
 void PhaseJudge::raise_worst_p99(const Span& span, double min_requests, EventMetrics& event) const {
   for (std::size_t op = 0; op < operations_.size(); ++op) {
     if (operations_[op].is_batch || span.by_operation[op].started() < min_requests) continue;
@@ -192,6 +209,14 @@ void PhaseJudge::measure_interval_of_event(std::size_t phase, double recovery_s,
   event.judged_s = span.all.started() / rate_in(span);
   const Measurement seen = measured(span);
   event.judged_values[kErrorRate] = seen.error_rate;
+  const bool has_own_error_bounds = std::ranges::any_of(
+      operations_, [this](const Operation& o) { return goal_.has_own_error_bound(o.name); });
+  for (const OperationErrors& one : seen.operations) {
+    if (has_own_error_bounds && one.requests > 0)
+      event.judged_values[fmt::format("/metrics/ops/{}/error_fraction",
+                                      escape_pointer_segment(one.operation))] =
+          one.errors / one.requests;
+  }
   for (const MeasuredBound& bound : bounds) {
     if (bound.metric != kChallengeErrors)
       event.judged_values[bound.metric] = seen.metrics.at(bound.metric);
@@ -218,7 +243,7 @@ EventMetrics PhaseJudge::judge_phase(std::size_t phase, std::vector<JudgedInterv
       event.min_hit_ratio = std::fmin(event.min_hit_ratio,
                                       ratio(cache_reads_in(span).hits, cache_reads_in(span).reads));
     }
-    const bool is_behind = has_backlog(i, rate_in(whole), event);
+    const bool is_behind = !is_passing_backlog(i, whole) && has_backlog(i, rate_in(whole), event);
     if (is_behind) last_backlog = i;
     const bool misses = is_behind || has_missed;
     double started = 0;

@@ -61,6 +61,9 @@ class PhaseJudge {
   /// Whether a backlog is above its earlier level after the interval; the highest goes into
   /// `event`.
   bool has_backlog(std::size_t interval, double rate, EventMetrics& event) const;
+  /// Whether it is above for less than a second, and not since the first second of the phase
+  /// `whole`. One large request does that at any time.
+  bool is_passing_backlog(std::size_t interval, const Span& whole) const;
   void raise_worst_p99(const Span& span, double min_requests, EventMetrics& event) const;
 
   const EventIntervals& requests_;

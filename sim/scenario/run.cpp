@@ -493,10 +493,9 @@ void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand ser
                         .requests = result.requests});
     };
   }
-  // A challenge has one demand, that of its window, and a search needs no excess demand.
+  // A challenge has one demand, that of its window. Verdicts need the excess demand of events.
   const bool has_phases = served.is_open_loop && !scenario.challenge.on;
-  if (has_phases && events.has_capped_demand() && options.measures_excess_demand &&
-      options.early_failure == nullptr && !scenario.cluster.autoscaling.on) {
+  if (has_phases && events.has_capped_demand() && !scenario.cluster.autoscaling.on) {
     events.measure_excess_demand(scenario, run);
     replace_metrics(result.metrics, "/metrics/events", "checks",
                     [&](MetricSink& sink) { describe_events(events.metrics(), sink); });

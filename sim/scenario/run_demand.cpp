@@ -149,10 +149,10 @@ LoadByNode load_below_peak(const Demand& peak, double share) {
 bool raises_demand(const PhaseDemand& phase, const Demand& demand, const Scenario& scenario) {
   constexpr double kMinExcess = 0.1;
   constexpr double kStandardErrors = 5;
-  const Duration length = phase.end - phase.start;
+  const Duration length = phase.end - std::max(phase.start, scenario.warmup);
   const double requests_per_node = phase.rate_per_s * seconds(length) / scenario.cluster.nodes;
   const double excess = std::max(kMinExcess, kStandardErrors / std::sqrt(requests_per_node));
-  return phase.end > scenario.warmup && (length >= kMinJudgedPeak || phase.peak.demand > 1) &&
+  return (length >= kMinJudgedPeak || (phase.start >= scenario.warmup && phase.peak.demand > 1)) &&
          phase.peak.demand > (1 + excess) * demand.resources[phase.peak.resource].without_streaming;
 }
 

@@ -183,6 +183,35 @@ TEST(PlayedTimeline, HealthyTimeDoesNotDiluteAnOutage) {
   }
 }
 
+TEST(PlayedTimeline, AnOutageCountsWithoutAnSloAndBesideAnOperationsOwnBound) {
+  const std::vector<std::string> outage{"duration=600s", "rate=350",
+                                        R"(workload.mix={"get": 9, "put": 1})",
+                                        R"(events=[{"at": "2s", "crash": [3], "for": "2s"}])"};
+  for (const char* slo : {"slo=null", R"(slo=["ops.put.errors < 50%"])"}) {
+    std::vector<std::string> settings = outage;
+    settings.emplace_back(slo);
+    const TimelineJson summary = result_with_events({}, settings)["summary"];
+    EXPECT_LT(summary["error_fraction"], 0.001);
+    EXPECT_EQ(summary["holds"], 0) << slo;
+  }
+  std::vector<std::string> settings = outage;
+  settings.insert(settings.end(), {"slo=null", "consistency=ONE"});
+  const Spoken said = command_with_events(
+      {"run", "--json", "--over", "replicas=1,3", "--seeds", "1", "--rank-by", "p50"}, {},
+      settings);
+  EXPECT_EQ(TimelineJson::parse(said.out)["ranking"]["flags"],
+            TimelineJson::parse(R"(["more errors", ""])"));
+}
+
+// The slow node needs 115% for 3 s, and its queue drains before the run ends.
+TEST(PlayedTimeline, ABriefBurstDoesNotHideALongerOverload) {
+  const std::vector<std::string> patient{"slo=null", "clients.timeout=10s", "duration=30s"};
+  const std::string burst = "1s: rate=8x for 100ms";
+  EXPECT_EQ(result_with_events({burst}, patient)["summary"]["holds"], 1);
+  EXPECT_EQ(result_with_events({burst, "4s: slow node 0 4.6x for 3s"}, patient)["summary"]["holds"],
+            0);
+}
+
 TEST(PlayedTimeline, TheDemandOfARunIsThatOfItsWorstEvent) {
   for (const int factor : {3, 8}) {
     const TimelineJson demand = result_with_events(

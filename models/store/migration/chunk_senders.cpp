@@ -58,10 +58,9 @@ Task<char> ChunkSenders::run() {
 }
 
 double ChunkSenders::estimate_remaining_s(double done) const {
-  double remaining_s =
-      planned_.max_senders < sender_count_
-          ? remaining_s_of_turns()
-          : seconds(streams_.simulation().now() - started_at_) * std::max(1 / done - 1, 0.0);
+  double remaining_s = take_turns() ? remaining_s_of_turns()
+                                    : seconds(streams_.simulation().now() - started_at_) *
+                                          std::max(1 / done - 1, 0.0);
   const auto receive_rate = static_cast<double>(config_.rebalance.receive_throttle.count);
   std::map<NodeId, double> sending_s;
   std::map<NodeId, double> receiving_s;
@@ -174,6 +173,7 @@ Task<char> ChunkSenders::run_sender(std::size_t first, std::size_t count) {
       left.push_back(next);
       if (++deferred < left.size()) continue;
       co_await simulation().delay(kChunkRetryDelay);
+      turns_s_ -= seconds(kChunkRetryDelay);
       deferred = 0;
       continue;
     }

@@ -33,8 +33,9 @@ class ChunkSenders {
   Task<char> run();
   /// Extrapolates the rate so far if all senders stream at once, and else sums their turns. It is
   /// never less than the throttles of the node that finishes last allow.
-  /// `done` is the share of the bytes that has moved; above 0.
+  /// `done` is the share of the bytes that has moved; above 0, unless the senders take turns.
   double estimate_remaining_s(double done) const;
+  bool take_turns() const { return planned_.max_senders < sender_count_; }
   /// All that the operation had to send at its start.
   const PlannedStreams& planned() const { return planned_; }
   /// A node that is marked down or behind a network partition, and without which the operation
@@ -72,7 +73,8 @@ class ChunkSenders {
   };
   std::vector<Progress> progress_;  ///< likewise
   std::size_t sender_count_{};
-  /// The time of all turns so far, without the present time for each sender that is active.
+  /// The time of all turns so far, less the present time for each sender that is active, and less
+  /// the waits for nodes that were down.
   double turns_s_{};
   std::size_t next_assignment_{};  ///< index in assignments_ for the next sender node
   std::size_t started_senders_{};

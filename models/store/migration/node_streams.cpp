@@ -45,6 +45,9 @@ ChunkTimes NodeStreams::chunk_times(NodeId sender, NodeId destination, Bytes siz
                    .latency_s = transmission_s + seconds(cluster_.topology().latency(
                                                      cluster_[sender].setup().rack,
                                                      cluster_[destination].setup().rack))};
+  if (const Bytes limit = config_.receive_throttle; limit.count > 0)
+    times.interval_s = std::max(times.interval_s,
+                                static_cast<double>(size.count) / static_cast<double>(limit.count));
   for (const NodeId node : {sender, destination}) {
     const double job_s = seconds(cluster_.config().node.service.stream.mean()) *
                          static_cast<double>(size.count) / 1024 *

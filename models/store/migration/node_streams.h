@@ -90,7 +90,8 @@ class NodeStreams {
   /// service, so that requests do not queue behind chunks.
   Task<bool> run_chunk_job(NodeId node, Duration cpu_time, Bytes size, Duration* work,
                            bool stores_chunk = false);
-  /// The slowest of `throttled_interval`, both nodes' CPUs, the network and the chunks in flight.
+  /// The slowest of `throttled_interval`, the receive throttle, both nodes' CPUs, the network and
+  /// the chunks in flight.
   ChunkTimes chunk_times(NodeId sender, NodeId destination, Bytes size,
                          Duration throttled_interval) const;
   JobCost measured_job_cost(NodeId node) const;

@@ -468,7 +468,7 @@ RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const 
     total.stopped_by = node;
     return total;
   }
-  if (total.bytes_moved.count > 0) {
+  if (total.bytes_moved.count > 0 || operation.senders->take_turns()) {
     total.remaining_s = operation.senders->estimate_remaining_s(
         static_cast<double>(total.bytes_moved.count) /
         static_cast<double>(std::max(total.bytes_planned.count, total.bytes_moved.count)));

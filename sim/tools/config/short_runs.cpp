@@ -77,7 +77,8 @@ bool make_short_run(ConfigFile& config, std::size_t point) {
 }
 
 double shortest_part_of_run(const Scenario& scenario, double wanted) {
-  if (!scenario.has_static_cluster() || scenario.challenge.on) return 1;
+  if (!scenario.has_static_cluster() || scenario.challenge.on || scenario.recovery.is_timeline())
+    return 1;
   const double min_part = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
   return std::min(1.0, std::max(wanted, min_part));
 }

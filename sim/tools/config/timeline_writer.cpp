@@ -132,6 +132,21 @@ class TimelineWriter {
     return read.report.errors.empty() ? timed_events_of(read.scenario) : std::vector<EventName>{};
   }
 
+  void note_unreached_restarts() {
+    const std::optional<Duration> duration = stated_duration();
+    if (!duration) return;
+    const ReadScenario read =
+        read_scenario(run_, config_.file, config_.folder, *config_.registries);
+    for (const EventConfig& event : read.scenario.events) {
+      std::size_t turns = 0;
+      while (turns < event.restarted.size() && event.time_of_restart(turns) < *duration) ++turns;
+      if (turns < event.restarted.size())
+        append_unique(config_.notes.lines,
+                      fmt::format("the duration ends the run after {} of {} restarts", turns,
+                                  event.restarted.size()));
+    }
+  }
+
   /// The turns of a restart are known only with the cluster's size at its time.
   void reach_last_restart() {
     entry_ = restart_;
@@ -142,6 +157,7 @@ class TimelineWriter {
       refuse(fmt::format("its {} events take {}, and a timeline has at most {}", events.size(),
                          readable_seconds(seconds(last_)), kMaxMeasuredEvents),
              "'restart node 3' shows one turn, and a duration the first ones");
+    note_unreached_restarts();
     // Each turn has its own name; this one marks the run as a timeline.
     const auto first = std::ranges::find(events, restart_->at, &EventName::at);
     if (first != events.end() && value_at(run_, "/recovery/names") == nullptr)

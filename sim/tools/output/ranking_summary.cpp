@@ -14,6 +14,7 @@
 #include "sim/tools/results/broken_limits.h"
 #include "sim/tools/results/demand_text.h"
 #include "sim/tools/results/harm_lines.h"
+#include "sim/tools/results/judged_runs.h"
 #include "sim/tools/results/metric_text.h"
 #include "sim/tools/results/ranking_metric.h"
 #include "sim/tools/results/slo.h"
@@ -93,6 +94,13 @@ class RankingWriter {
                                          const char* separator = "; ") {
     return format_design_list(
         designs, [&](std::size_t d) { return format_design_with_value(d, metric); }, separator);
+  }
+
+  std::string format_design_with_errors(std::size_t design) {
+    const auto miss = errors_only_after_event(r_.points[design], r_.criteria.objective);
+    return miss ? fmt::format("{} ({} after \"{}\")", names_.name(design),
+                              format_percent(miss->value), miss->event)
+                : format_design_with_value(design, r_.error_metric);
   }
 
   /// The SLO condition that is closest to its bound, or furthest beyond it.
@@ -195,9 +203,10 @@ class RankingWriter {
     }
     write_refused_calls(group);
     if (const Designs d = designs_disqualified_for(group, DesignFlag::more_errors); !d.empty()) {
-      add_line(fmt::format("More {}{}, so ranked last: {}", metric_label(r_.error_metric),
-                           at_rate_of_designs(r_, d),
-                           format_designs_with_values(d, r_.error_metric)));
+      add_line(fmt::format(
+          "More {}{}, so ranked last: {}", metric_label(r_.error_metric), at_rate_of_designs(r_, d),
+          format_design_list(
+              d, [&](std::size_t one) { return format_design_with_errors(one); }, "; ")));
     }
     write_failed_checks(group, DesignFlag::operation_fails, "An operation fails");
     write_failed_checks(group, DesignFlag::overloaded, "Overloaded");

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <string>
 
+#include "sim/metrics/event_metrics.h"
 #include "sim/metrics/limit_usage.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/time_scales.h"
@@ -46,8 +47,19 @@ std::optional<Saturation> overload_by_demand(const MetricValues& run) {
   return {};
 }
 
+/// The demand of a run is that of one peak, and a higher, briefer one may hide that of an event.
+std::optional<Saturation> overload_after_event(const MetricValues& run) {
+  if (run.events() == nullptr) return {};
+  for (const EventMetrics& event : run.events()->events) {
+    if (event.demand > 1 && event.judged_s >= seconds(kMinJudgedPeak))
+      return Saturation{.resource = event.resource};
+  }
+  return {};
+}
+
 void add_window_of(const MetricValues& run, Measurement& seen) {
   if (!seen.overload) seen.overload = overload_by_demand(run);
+  if (!seen.overload) seen.overload = overload_after_event(run);
   const Measurement* own = run.window();
   if (own == nullptr) return;
   if (own->overload) seen.overload = own->overload;
@@ -61,15 +73,26 @@ void add_window_of(const MetricValues& run, Measurement& seen) {
 
 }  // namespace
 
+std::optional<ValueAfterEvent> errors_only_after_event(const PointRuns& point,
+                                                       std::span<const Expectation> slo) {
+  const double allowed = goal_of(slo).allowed_error_rate();
+  if (point.mean(kErrorRate) > allowed) return {};
+  return miss_after_event(kErrorRate, allowed, point);
+}
+
 Measurement measurement_of(const PointRuns& point, std::span<const Expectation> slo) {
   Measurement seen{.error_rate = point.mean(kErrorRate),
                    .operations = operation_errors_over_seeds(point),
                    .metrics = bounded_metrics_of(slo, point),
                    .has_requests = !point.measured_no_request()};
-  if (const auto miss = miss_after_event(kErrorRate, goal_of(slo).allowed_error_rate(), point);
-      miss && !(seen.error_rate > goal_of(slo).allowed_error_rate())) {
+  if (const std::optional<ValueAfterEvent> miss = errors_only_after_event(point, slo)) {
     seen.error_rate = miss->value;
     seen.event_of_errors = miss->event;
+    // Events store these only if an operation has its own bound.
+    for (OperationErrors& one : seen.operations) {
+      if (const auto own = miss_after_event(operation_error_rate(one.operation), 0, point))
+        one.errors = own->value * one.requests;
+    }
   }
   for (const MeasuredHarm& harm : harms_of(point, harms())) {
     if (harm.kind == HarmKind::data_loss)

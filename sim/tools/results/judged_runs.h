@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <span>
 
 #include "sim/metrics/challenge_metrics.h"
@@ -12,6 +13,10 @@ namespace shardsim {
 /// What the runs of a stated length have stored for judge(). Values are means over the seeds, and
 /// an overload under any seed counts.
 Measurement measurement_of(const PointRuns& point, std::span<const Expectation> slo);
+
+/// The worst event, if its interval exceeds the error bound although the whole run does not.
+std::optional<ValueAfterEvent> errors_only_after_event(const PointRuns& point,
+                                                       std::span<const Expectation> slo);
 
 inline Judgment judge_runs(const PointRuns& point, std::span<const Expectation> slo) {
   return judge(measurement_of(point, slo), goal_of(slo));

@@ -417,6 +417,13 @@ class DesignRanker {
            [&](std::size_t d) { return std::isinf(mean(d, kRecoveryTime)); });
     } else {
       flag_more_of(DesignFlag::more_errors, DesignCheck::errors, r_.error_metric, false);
+      // Healthy time dilutes the errors that these designs have after an event.
+      const auto has_errors = [&](std::size_t d) { return fails(d, DesignCheck::errors); };
+      if (!r_.conditions_only && !std::ranges::all_of(designs, has_errors)) {
+        flag(DesignFlag::more_errors, [&](std::size_t d) {
+          return has_errors(d) && errors_only_after_event(r_.points[d], r_.criteria.objective);
+        });
+      }
     }
     for (const std::size_t d : is_by_recovery_ ? Designs{} : designs) {
       for (const FailedCheck& failed : r_.judgments[d].failed) {

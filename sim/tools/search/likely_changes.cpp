@@ -36,7 +36,8 @@ class LikelyChanges {
     if (cause == Bottleneck::slow_node) propose_avoiding_slow_node();
     if (cause == Bottleneck::migration) propose_slower_migration();
     if (cause == Bottleneck::all_nodes || m_.value_or(kMeanCpuDemand, 0) > 1) propose_more_nodes();
-    if (m_[kWastedWork] > 0.5 && !scenario_.has_static_cluster_and_placement())
+    if (m_[kWastedWork] > 0.5 &&
+        (!scenario_.has_static_cluster_and_placement() || m_.events() != nullptr))
       propose_end_of_retry_storm();
     if (cause == Bottleneck::straggler || cause == Bottleneck::distance) propose_faster_reads();
     if (cause == Bottleneck::throttled || m_[kCapacityUtilization] > kTargetMeanCpu)
