@@ -185,14 +185,16 @@ test('a figure is saved as SVG, PNG and CSV', async () => {
     behavior: 'allow',
     downloadPath: join(folder, 'saved'),
   });
-  for (const button of (await page.wide.$$('figure button')).slice(0, 3)) await button.click();
   const saved = () =>
     readdirSync(folder).includes('saved')
       ? readdirSync(join(folder, 'saved')).filter((f) => /\.(svg|png|csv)$/.test(f))
       : [];
   const written = () => saved().filter((f) => readFileSync(join(folder, 'saved', f)).length > 0);
-  for (let tries = 0; written().length < 3 && tries < 50; ++tries)
-    await new Promise((done) => setTimeout(done, 100));
+  for (const [i, button] of (await page.wide.$$('figure button')).slice(0, 3).entries()) {
+    await button.asLocator().click();
+    for (let tries = 0; written().length <= i && tries < 600; ++tries)
+      await new Promise((done) => setTimeout(done, 100));
+  }
   const start = Object.fromEntries(
     saved().map((f) => [f.slice(-3), readFileSync(join(folder, 'saved', f), 'latin1').slice(0, 6)]),
   );

@@ -31,6 +31,12 @@ constexpr const char* kSevenNodes = R"({
   "workload": { "arrivals": { "process": "constant", "rate": "3500/s" }, "mix": { "get": 1 },
                 "keys": { "count": "100k", "distribution": "uniform" } } })";
 
+std::string seven_nodes_without_slo() {
+  TimelineJson config = TimelineJson::parse(kSevenNodes);
+  config.erase("slo");
+  return config.dump();
+}
+
 Spoken command_with_events(std::vector<std::string> command, const std::vector<std::string>& events,
                            const std::vector<std::string>& settings = {},
                            const std::string& config = kSevenNodes) {
@@ -187,29 +193,32 @@ TEST(PlayedTimeline, AnOutageCountsWithoutAnSloAndBesideAnOperationsOwnBound) {
   const std::vector<std::string> outage{"duration=600s", "rate=350",
                                         R"(workload.mix={"get": 9, "put": 1})",
                                         R"(events=[{"at": "2s", "crash": [3], "for": "2s"}])"};
-  for (const char* slo : {"slo=null", R"(slo=["ops.put.errors < 50%"])"}) {
+  for (const bool has_slo : {false, true}) {
     std::vector<std::string> settings = outage;
-    settings.emplace_back(slo);
-    const TimelineJson summary = result_with_events({}, settings)["summary"];
+    if (has_slo) settings.emplace_back(R"(slo=["ops.put.errors < 50%"])");
+    const TimelineJson summary =
+        result_with_events({}, settings, seven_nodes_without_slo())["summary"];
     EXPECT_LT(summary["error_fraction"], 0.001);
-    EXPECT_EQ(summary["holds"], 0) << slo;
+    EXPECT_EQ(summary["holds"], 0) << has_slo;
   }
   std::vector<std::string> settings = outage;
-  settings.insert(settings.end(), {"slo=null", "consistency=ONE"});
+  settings.emplace_back("consistency=ONE");
   const Spoken said = command_with_events(
-      {"run", "--json", "--over", "replicas=1,3", "--seeds", "1", "--rank-by", "p50"}, {},
-      settings);
+      {"run", "--json", "--over", "replicas=1,3", "--seeds", "1", "--rank-by", "p50"}, {}, settings,
+      seven_nodes_without_slo());
   EXPECT_EQ(TimelineJson::parse(said.out)["ranking"]["flags"],
             TimelineJson::parse(R"(["more errors", ""])"));
 }
 
 // The slow node needs 115% for 3 s, and its queue drains before the run ends.
 TEST(PlayedTimeline, ABriefBurstDoesNotHideALongerOverload) {
-  const std::vector<std::string> patient{"slo=null", "clients.timeout=10s", "duration=30s"};
+  const auto holds = [](const std::vector<std::string>& events) {
+    return result_with_events(events, {"clients.timeout=10s", "duration=30s"},
+                              seven_nodes_without_slo())["summary"]["holds"];
+  };
   const std::string burst = "1s: rate=8x for 100ms";
-  EXPECT_EQ(result_with_events({burst}, patient)["summary"]["holds"], 1);
-  EXPECT_EQ(result_with_events({burst, "4s: slow node 0 4.6x for 3s"}, patient)["summary"]["holds"],
-            0);
+  EXPECT_EQ(holds({burst}), 1);
+  EXPECT_EQ(holds({burst, "4s: slow node 0 4.6x for 3s"}), 0);
 }
 
 TEST(PlayedTimeline, TheDemandOfARunIsThatOfItsWorstEvent) {

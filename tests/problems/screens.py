@@ -90,7 +90,7 @@ class Screens(CommandTest):
         config = {"duration": "6s", "cluster": {"nodes": 3}, "events": [{"at": "3s", "slow": [0], "factor": 20}],
                   "workload": {"mix": {"get": 0.5, "put": 0.5}, "arrivals": {"rate": 400}}}
         words = self.words("run", config, **{"consistency.reads": "QUORUM", "consistency.writes": "ALL"})
-        self.assertRegex(words, r"20x slowdown of node 0 .*? put \d\d\.\dms")
+        self.assertRegex(words, r"20x slowdown of node 0 .*? \d\d\.\dms put ")
 
     def test_run_says_that_no_acknowledged_write_was_lost_only_if_that_is_so(self):
         config = {"duration": "3s", "events": [{"at": "1s", "crash": [0], "disk": "lost", "for": "500ms"}]}

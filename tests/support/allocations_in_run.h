@@ -17,8 +17,9 @@ inline AllocationsInRun allocations_in_run(const Scenario& scenario, Duration fi
                                            Duration second) {
   RunProgress begun;
   AllocationsInRun counted;
-  RunOptions options{.measures_excess_demand = false};  // a second run would count as the end
+  RunOptions options{.measures_excess_demand = false};
   options.progress = [&](const RunProgress& p) {
+    if (p.cluster == nullptr) return;  // the run with ample capacity
     if (p.simulated < first || p.simulated > second) return;
     if (begun.requests == 0) {
       begun = p;

@@ -5,7 +5,7 @@
 
 namespace shardsim {
 
-struct Scenario;
+class Scenario;
 
 inline constexpr const char* kDashboardFreshness = "/metrics/analytics/freshness_us/p99";
 inline constexpr const char* kSaltedRequests = "/metrics/mitigations/salting/hot_requests";

@@ -321,8 +321,10 @@ TEST(GrowthWatch, ReportsASlightOverloadButNotANearlySaturatedNode) {
   const auto grows = [](const char* rate, const char* queue) {
     const ConfigFile config = fast_server_with({rate, queue});
     GrowthWatch watch{*config.first, growth_rules_of_stated_length(*config.first)};
-    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); },
-                                 .measures_excess_demand = false});
+    const auto observe = [&](const RunProgress& p) {
+      if (p.cluster != nullptr) watch.observe(p);
+    };
+    run_scenario(*config.first, {.progress = observe, .measures_excess_demand = false});
     return watch.what_saturates().has_value();
   };
   for (const char* queue : {"cluster.node.queue=500", "cluster.node.queue=100000"}) {
@@ -338,8 +340,10 @@ TEST(GrowthWatch, ReportsANodeThatTurnsJobsAwayOnlyIfItIsNeverIdle) {
     const ConfigFile config =
         fast_server_with({setting, "cluster.node.queue=5", "clients.retries=0"});
     GrowthWatch watch{*config.first, growth_rules_of_stated_length(*config.first)};
-    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); },
-                                 .measures_excess_demand = false});
+    const auto observe = [&](const RunProgress& p) {
+      if (p.cluster != nullptr) watch.observe(p);
+    };
+    run_scenario(*config.first, {.progress = observe, .measures_excess_demand = false});
     return watch.what_saturates().has_value();
   };
   EXPECT_FALSE(is_saturated("workload.arrivals.rate=100k/s"));
