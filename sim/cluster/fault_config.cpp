@@ -69,10 +69,12 @@ void describe_restart(Fields& f, EventConfig& event, std::span<const std::string
   f.field("restart", event.restart,
           "Nodes that restart as planned, one after the other, or [\"all\"]. Each hands over its "
           "leaders, and gets no requests for the time in `for`, by default 10s.");
-  f.field("wait", event.restart_wait, "Time from one node's return to the next one's restart.",
+  f.field("wait", event.restart_wait,
+          "Time from one node's return to the next one's restart, by default 5s.",
           {Duration{1}, std::chrono::hours{24}});
   if (event.restart.empty()) return f.without_effect("wait", "no node restarts (./restart)");
   if (!event.lasting) event.lasting = std::chrono::seconds{10};
+  if (!event.restart_wait) event.restart_wait = std::chrono::seconds{5};
   resolve_node_names(event.restart, node_names);
   for (const std::string& node : event.restart) {
     if (is_node_number(node) || (node == EventConfig::kAllNodes && event.restart.size() == 1))
@@ -167,8 +169,7 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
         "at", fmt::format(
                   "an event does one thing, this one {}; one of add_nodes, remove, remove_random, "
                   "crash, crash_fullest, crash_leader, restart, outage, pause, slow, cut_off, "
-                  "partition, loss, "
-                  "restore, resize, crash_caches or flush_caches",
+                  "partition, loss, restore, resize, crash_caches or flush_caches",
                   kinds == 0 ? "does nothing" : fmt::format("does {}", kinds)));
   }
   if (!slow.empty() && !factor) {
@@ -208,12 +209,13 @@ Duration EventConfig::time_of_restart(std::size_t turn) const {
   // The limit is beyond any run, and keeps the sum from overflowing.
   constexpr double kLatestNs = 1e18;
   const double turn_ns = static_cast<double>(lasting.value_or(Duration{0}).count()) +
-                         static_cast<double>(restart_wait.count());
+                         static_cast<double>(restart_wait.value_or(Duration{0}).count());
   return at + Duration{std::llround(std::min(static_cast<double>(turn) * turn_ns, kLatestNs))};
 }
 
 std::optional<Duration> EventConfig::length() const {
-  return restarted.empty() ? lasting : time_of_restart(restarted.size()) - restart_wait - at;
+  if (restarted.empty()) return lasting;
+  return time_of_restart(restarted.size() - 1) + lasting.value_or(Duration{0}) - at;
 }
 
 void resolve_restarts(std::vector<EventConfig>& events, std::uint32_t cluster_nodes) {

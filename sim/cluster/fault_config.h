@@ -63,7 +63,7 @@ struct EventConfig {
   std::optional<double> remove_percent{};
   bool crash_fullest{};  ///< crashes the node that stores the most, unless `crash` names nodes
   std::vector<std::string> restart{};      ///< numbers of nodes, or kAllNodes
-  Duration restart_wait{5'000'000'000};    ///< from one node's return to the next one's restart
+  std::optional<Duration> restart_wait{};  ///< from one node's return to the next one's restart
   std::vector<std::uint32_t> restarted{};  ///< `restart` as numbers; see resolve_restarts()
   static constexpr std::string_view kAllCaches = "all";
   static constexpr std::string_view kAllNodes = "all";

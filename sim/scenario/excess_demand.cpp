@@ -52,8 +52,9 @@ AmpleTimes timeline_of(const Scenario& scenario, const Workload& workload,
   for (Duration* time : {&timeline.warmup, &timeline.duration, &timeline.cluster.failure_detection})
     *time = timeline.compressed(*time);
   for (EventConfig& event : timeline.events) {
-    for (Duration* time : {&event.at, &event.restart_wait}) *time = timeline.compressed(*time);
+    event.at = timeline.compressed(event.at);
     if (event.lasting) event.lasting = timeline.compressed(*event.lasting);
+    if (event.restart_wait) event.restart_wait = timeline.compressed(*event.restart_wait);
   }
   return timeline;
 }

@@ -466,7 +466,7 @@ std::vector<Problem> Scenario::validation_errors() const {
   for (Problem& p : check_faults(cluster, events, faults, duration)) {
     if (challenge.on && (p.setting.ends_with("/at") || p.setting.ends_with("/from"))) {
       p.what = "the challenge's window has ended by then";
-      p.instead = R"(omit the time, or lengthen "adapt" or "window")";
+      p.instead = R"(omit the time, lengthen "adapt" or "window", or play a timeline with --at)";
     }
     errors.push_back(std::move(p));
   }

@@ -68,6 +68,14 @@ TEST(PlayedTimeline, ASeventhOfTheRequestsFailWhileOneOfSevenNodesIsDown) {
       << "five healthy seconds end the run";
 }
 
+TEST(PlayedTimeline, OnlyARestartHasAWait) {
+  const TimelineJson events =
+      result_with_events({"1s: crash node 3 for 1s", "3s: restart node 2 for 1s"},
+                         {"duration=5s"})["config"]["events"];
+  EXPECT_FALSE(events[0].contains("wait"));
+  EXPECT_EQ(events[1]["wait"], "5s");
+}
+
 TEST(PlayedTimeline, EventsDependOnNeitherTheIntervalNorTheLengthOfTheRun) {
   const auto first_event = [](const std::vector<std::string>& settings) {
     return result_with_events({"1s: slow node 0 10x for 1s"}, settings)["metrics"]["events"][0];

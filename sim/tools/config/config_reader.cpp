@@ -724,6 +724,10 @@ void read_config(ConfigFile& config, const JsonValue& root, const ConfigOverride
   if (const JsonValue* expect = root.find("expect"); expect && !kept.find("expect")) {
     std::vector<Problem> ignored;
     authored = read_expectations(*expect, config.file, *config.registries, ignored);
+    if (config.first && config.first->recovery.is_timeline()) {  // it has replaced the challenges
+      std::erase_if(authored,
+                    [](const Expectation& e) { return is_within(e.metric, "/metrics/challenge"); });
+    }
   }
   for (const Expectation& e : authored) config.expected_metrics.push_back(e.metric);
 }

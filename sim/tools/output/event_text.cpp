@@ -12,7 +12,9 @@ namespace shardsim {
 std::string describe_event(const EventConfig& event) {
   return event_action_text(event) + " at " + text_of(event.at) +
          (event.lasting ? " for " + text_of(*event.lasting) : "") +
-         (event.restarted.size() > 1 ? " each, " + text_of(event.restart_wait) + " apart" : "");
+         (event.restarted.size() > 1
+              ? " each, " + text_of(event.restart_wait.value_or(Duration{0})) + " apart"
+              : "");
 }
 
 std::string describe_random_fault(const FaultConfig& fault) {
