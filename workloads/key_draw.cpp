@@ -1,11 +1,14 @@
 #include "workloads/key_draw.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 
 #include "sim/engine/check.h"
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
+#include "sim/engine/shared_values.h"
 #include "workloads/popularity.h"
 #include "workloads/zipf.h"
 
@@ -157,9 +160,13 @@ class ZipfKeys : public KeyDraw {
   Popularity popularity() const override {
     const double s = zipf_.exponent();
     const auto n = static_cast<double>(zipf_.size());
-    const double total = generalized_harmonic_sum(0, n, s);
-    return group_keys_by_rank(
-        n, [=](double from, double to) { return generalized_harmonic_sum(from, to, s) / total; });
+    static SharedValues<Popularity> popularities{16};
+    return *popularities.get(fmt::format("{} {}", n, s), [=] {
+      const double total = generalized_harmonic_sum(0, n, s);
+      return std::make_shared<Popularity>(group_keys_by_rank(n, [=](double from, double to) {
+        return generalized_harmonic_sum(from, to, s) / total;
+      }));
+    });
   }
 
  protected:

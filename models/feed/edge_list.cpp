@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <bit>
 #include <boost/sort/spreadsort/integer_sort.hpp>
 #include <functional>
 #include <future>
-#include <mutex>
 #include <numeric>
 #include <span>
 #include <string_view>
@@ -15,6 +15,7 @@
 
 #include "models/feed/social_graph.h"
 #include "sim/engine/error.h"
+#include "sim/engine/shared_values.h"
 #include "sim/engine/threads.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/file_read.h"
@@ -348,25 +349,16 @@ std::unique_ptr<EdgeListFollowerGraph> read_graph(const std::string& path,
 std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path,
                                                   const std::string& display_name,
                                                   NameHash hash_of_name, EdgeOrder order) {
-  // Cache the last graph: the config check and all runs of a sweep use the same one.
-  static std::mutex one_at_a_time;
-  static struct {
-    std::string text{};  ///< the hash of the file's text
-    NameHash hash_of_name{};
-    EdgeOrder order{};
-    std::shared_ptr<const SocialGraph> graph{};
-  } last;
-  const std::lock_guard lock{one_at_a_time};
-  const std::string text = hash_of_file(path, display_name);
-  if (last.graph && last.text == text && last.hash_of_name == hash_of_name && last.order == order)
-    return last.graph;
-  last.graph = nullptr;  // memory may not hold two graphs
+  static SharedValues<SocialGraph> last{1};  // memory may not hold two graphs
+  std::string identity =
+      fmt::format("{} {} {}", hash_of_file(path, display_name),
+                  std::bit_cast<std::uintptr_t>(hash_of_name), std::to_underlying(order));
   try {
-    last = {text, hash_of_name, order, read_graph(path, display_name, hash_of_name, order)};
+    return last.get(std::move(identity),
+                    [&] { return read_graph(path, display_name, hash_of_name, order); });
   } catch (const RunError& e) {
     throw UsageError(e.what());
   }
-  return last.graph;
 }
 
 }  // namespace shardsim

@@ -4,11 +4,8 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -26,6 +23,7 @@
 #include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
+#include "sim/engine/shared_values.h"
 #include "sim/records/input_file.h"
 
 namespace shardsim {
@@ -118,16 +116,12 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
                                        double exponent) const override {
     if (config_.graph.on) return {};
     // Every point and trial solves for the same exponent, and each step builds a graph.
-    static std::mutex mutex;
-    static std::map<std::tuple<std::uint64_t, double, double>, double> known;
-    const std::lock_guard lock{mutex};
-    const std::tuple key{users, top_share, exponent};
-    if (!known.contains(key)) {
+    static SharedValues<double> means{1024};
+    return *means.get(fmt::format("{} {} {}", users, top_share, exponent), [&] {
       const auto graph = make_power_law_follower_graph({exponent, top_share}, users);
-      known[key] =
-          static_cast<double>(graph->followers_of_first(users)) / static_cast<double>(users);
-    }
-    return known[key];
+      return std::make_shared<double>(static_cast<double>(graph->followers_of_first(users)) /
+                                      static_cast<double>(users));
+    });
   }
   std::string content_hash() const override {
     return config_.graph.on ? hash_of_file(graph_file_path(), config_.graph.file) : std::string{};

@@ -6,10 +6,10 @@
 #include <array>
 #include <bit>
 #include <functional>
-#include <mutex>
 #include <string_view>
 
 #include "sim/engine/error.h"
+#include "sim/engine/shared_values.h"
 #include "sim/records/descending.h"
 #include "sim/records/file_read.h"
 #include "sim/records/key_reader.h"
@@ -227,21 +227,15 @@ std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
                                                     const std::string& display_name,
                                                     const std::string& column,
                                                     const std::string& weight_column) {
-  static std::mutex mutex;
-  static std::string text;  // cache key: content hash and column names
-  static std::shared_ptr<const LabKeys> keys;
-  const std::lock_guard lock{mutex};
-  std::string now;
+  std::string identity;
   try {
-    now = hash_of_file(path, display_name) + column + '\n' + weight_column;
+    identity = hash_of_file(path, display_name) + column + '\n' + weight_column;
   } catch (const UsageError& e) {
     throw RunError(e.what());
   }
-  if (keys && now == text) return keys;
-  keys = nullptr;  // free the old keys first, to limit peak memory
-  keys = read_key_file(path, display_name, column, weight_column);
-  text = now;
-  return keys;
+  static SharedValues<LabKeys> last{1};  // memory may not hold two files
+  return last.get(std::move(identity),
+                  [&] { return read_key_file(path, display_name, column, weight_column); });
 }
 
 }  // namespace shardsim

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <iterator>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "models/placement/chosen_hash.h"
@@ -14,6 +17,7 @@
 #include "models/placement/spread.h"
 #include "sim/config/fields.h"
 #include "sim/engine/error.h"
+#include "sim/engine/shared_values.h"
 
 namespace shardsim::placement {
 
@@ -123,6 +127,40 @@ std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& i
   return owners;
 }
 
+/// The replicas of all ranges, one range after the other.
+std::vector<NodeId> replicas_of_ranges(const std::vector<bool>& is_hot, const Placement* previous,
+                                       const std::vector<Member>& members, const SpreadRule& rule,
+                                       std::uint64_t seed) {
+  const RendezvousHash hash{members, seed};
+  const PreviousReplicas before{previous, members};
+  const auto owners = assign_hot_and_cold_ranges(is_hot, previous, members, hash, seed);
+  std::vector<NodeId> nodes;
+  nodes.reserve(owners.size() * rule.replicas_per_key());
+  for (std::size_t range = 0; range < owners.size(); ++range) {
+    const auto choice =
+        before.keep(range, choose_range_replicas(owners[range], range, rule, hash, seed));
+    for (std::size_t i = 0; i < rule.replicas_per_key(); ++i)
+      nodes.push_back(members[choice[i]].node);
+  }
+  return nodes;
+}
+
+/// All that replicas_of_ranges() depends on if there is no previous placement.
+std::string identity_of_first_epoch(const std::vector<bool>& is_hot,
+                                    const std::vector<Member>& members,
+                                    const PlacementInput& input) {
+  std::string text = fmt::format("{} {} {} {};", input.seed, input.replicas,
+                                 std::to_underlying(input.spread), is_hot.size());
+  const auto out = std::back_inserter(text);
+  for (const Member& m : members)
+    fmt::format_to(out, "{} {} {} {} {};", m.node.value, m.weight, m.rack.value, m.zone.value,
+                   m.region.value);
+  for (std::size_t range = 0; range < is_hot.size(); ++range) {
+    if (is_hot[range]) fmt::format_to(out, " {}", range);
+  }
+  return text;
+}
+
 /// Contiguous ranges of the key order, as tables are pre-split in HBase, TiKV or CockroachDB: scans
 /// touch few partitions, and adjacent hot keys share a partition.
 ///
@@ -138,25 +176,24 @@ class KeyRangePlacement final : public Placement {
   KeyRangePlacement(const RangeParameters& params, const PlacementInput& input) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
-    const RendezvousHash rendezvous_hash{members, input.seed};
     const LoadSplitRanges ranges = split_ranges_by_load(
         compute_range_upper_bounds(params.range_count(input.initial), input.sorted_positions),
         input.initial.requested_positions, params.ranges_for_load(input.initial));
     const std::vector<std::uint64_t>& lasts = ranges.lasts;
     const auto* previous = dynamic_cast<const KeyRangePlacement*>(input.previous);
     if (previous != nullptr && previous->partitions() != lasts.size()) previous = nullptr;
-    const PreviousReplicas before{previous, members};
-    const auto owners =
-        assign_hot_and_cold_ranges(ranges.is_hot, previous, members, rendezvous_hash, input.seed);
-    std::vector<NodeId> nodes;
-    nodes.reserve(lasts.size() * rule.replicas_per_key());
-    for (std::size_t range = 0; range < lasts.size(); ++range) {
-      const auto choice = before.keep(
-          range, choose_range_replicas(owners[range], range, rule, rendezvous_hash, input.seed));
-      for (std::size_t i = 0; i < rule.replicas_per_key(); ++i)
-        nodes.push_back(members[choice[i]].node);
-    }
-    ranges_ = IntervalTable{lasts, nodes, rule.replicas_per_key()};
+    const auto place = [&] {
+      return std::make_shared<const std::vector<NodeId>>(
+          replicas_of_ranges(ranges.is_hot, previous, members, rule, input.seed));
+    };
+    // The runs of a design begin with the same placement, whatever their load or their events.
+    static SharedValues<std::vector<NodeId>> first_epochs{
+        (16 << 20) / sizeof(NodeId), [](const std::vector<NodeId>& all) { return all.size(); }};
+    const auto nodes =
+        previous != nullptr
+            ? place()
+            : first_epochs.get(identity_of_first_epoch(ranges.is_hot, members, input), place);
+    ranges_ = IntervalTable{lasts, *nodes, rule.replicas_per_key()};
   }
 
   Located locate(const Key& key) const override {

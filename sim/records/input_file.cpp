@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <ctime>
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -19,6 +20,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
+#include "sim/engine/shared_values.h"
 #include "sim/records/decompress.h"
 #include "sim/records/whole_file.h"
 
@@ -156,6 +158,18 @@ class FileSource final : public ByteSource {
     return static_cast<std::uint64_t>(std::max<off_t>(0, status.st_size - start_));
   }
 
+  /// Differs after any later change of the file. Empty for a file that has just changed, since some
+  /// file systems count its time in steps of up to two seconds.
+  std::string version() const {
+    constexpr std::time_t kSettledAfterS = 3;
+    struct stat status{};
+    if (::fstat(file_->get(), &status) != 0 ||
+        std::max(status.st_mtime, status.st_ctime) + kSettledAfterS > std::time(nullptr))
+      return {};
+    return fmt::format("{} {} {} {} {} {}", status.st_dev, status.st_ino, start_, status.st_size,
+                       status.st_mtime, status.st_ctime);
+  }
+
  private:
   std::shared_ptr<const Descriptor> file_;
   std::string name_;
@@ -200,6 +214,16 @@ std::unique_ptr<FileSource> open_file_source(const std::string& path, const std:
                                         name);
   }
   throw RunError(fmt::format("{}: is a device, not a file: it may have no end", name));
+}
+
+std::string hash_of_bytes(ByteSource& source) {
+  const std::unique_ptr<XXH64_state_t, XXH_errorcode (*)(XXH64_state_t*)> state{XXH64_createState(),
+                                                                                &XXH64_freeState};
+  XXH64_reset(state.get(), 0);
+  std::vector<char> block(kFileHashBlockBytes);
+  while (const std::size_t n = source.read(block.data(), block.size()))
+    XXH64_update(state.get(), block.data(), n);
+  return fmt::format("{:016x}", XXH64_digest(state.get()));
 }
 
 }  // namespace
@@ -258,19 +282,16 @@ bool is_file_missing(const std::string& path) {
 }
 
 std::string hash_of_file(const std::string& path, const std::string& name) {
-  const std::unique_ptr<XXH64_state_t, XXH_errorcode (*)(XXH64_state_t*)> state{XXH64_createState(),
-                                                                                &XXH64_freeState};
-  XXH64_reset(state.get(), 0);
   try {
     const std::unique_ptr<FileSource> file = open_file_source(path, name);
-    std::vector<char> block(kFileHashBlockBytes);
-    while (const std::size_t n = file->read(block.data(), block.size())) {
-      XXH64_update(state.get(), block.data(), n);
-    }
+    std::string version = file->version();
+    if (version.empty()) return hash_of_bytes(*file);
+    static SharedValues<std::string> hashes{64};
+    return *hashes.get(std::move(version),
+                       [&] { return std::make_shared<std::string>(hash_of_bytes(*file)); });
   } catch (const RunError& e) {
     throw UsageError(e.what());
   }
-  return fmt::format("{:016x}", XXH64_digest(state.get()));
 }
 
 }  // namespace shardsim
