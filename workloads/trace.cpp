@@ -81,9 +81,8 @@ TraceReplay::TraceReplay(const ReplayConfig& config, const std::string& path,
       run_(input.duration),
       hash_of_name_(input.hash_of_name),
       key_names_(input.key_names),
-      reader_(rethrow_as_usage_error(
-          [&] { return TraceReader{config.trace, path, input.operations, input.columns}; })),
-      summary_(rethrow_as_usage_error([&] { return summarize_and_sort_trace(input); })),
+      scan_(rethrow_as_usage_error([&] { return scan_trace(config.trace, path, input); })),
+      reader_(rethrow_as_usage_error([&] { return TraceReader{scan_->reader}; })),
       scan_op_(find_scan_operation(input.operations)),
       keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),
       zones_(std::max(input.zones, 1u)),
@@ -93,7 +92,6 @@ TraceReplay::TraceReplay(const ReplayConfig& config, const std::string& path,
       zone_stream_(input.seed, Purpose::zone) {
   if (!reader_.has_operations()) mix_.emplace(config.mix, input.operations);
   rethrow_as_usage_error([&] {
-    reader_.rewind();
     if (summary_.equal_times && config.trace.equal_times == EqualTimes::spread) {
       rounded_.emplace(reader_, summary_.resolution_ns, input.seed);
     }
@@ -130,41 +128,30 @@ std::string TraceReplay::describe_replayed_segment() const {
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
   return fmt::format(
       "; the run replays its {}, {}", which,
-      reader_.has_dates()
+      scan_->reader.has_dates()
           ? format_utc_range(from_ns_, end)
           : fmt::format("{} to {} s", plain_number(static_cast<double>(from_ns_) * 1e-9),
                         plain_number(static_cast<double>(end) * 1e-9)));
 }
 
-TraceSummary TraceReplay::summarize_and_sort_trace(const WorkloadInput& input) {
-  TraceSummary summary = summarize_trace(reader_, config_.trace, input);
-  if (reader_.is_in_time_order()) return summary;
-  bad_rows_ = summary.bad_rows;
-  sorted_ = true;
-  reader_.sort_rows_by_time();
-  summary = summarize_trace(reader_, config_.trace, input);
-  summary.bad_rows = bad_rows_;
-  return summary;
-}
-
 std::vector<FileRead> TraceReplay::files_read() const {
   const TraceSummary& s = summary_;
-  const bool dates = reader_.has_dates();
+  const bool dates = scan_->reader.has_dates();
   const double first_s = static_cast<double>(s.first_ns) * 1e-9;
   const double last_s = static_cast<double>(s.last_ns) * 1e-9;
   return {{"/workload/trace/file",
            file_read_summary(
-               config_.trace.file, reader_.log_name(), reader_.describe_layout(),
+               config_.trace.file, scan_->reader.log_name(), scan_->reader.describe_layout(),
                format_count_with_noun(s.rows, "row"),
                dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
                      : fmt::format("{} to {} s", plain_number(first_s), plain_number(last_s)),
-               reader_.merged_line_item_count() > 0
-                   ? fmt::format(
-                         "{} merged by \"{}\"",
-                         format_count_with_noun(reader_.merged_line_item_count(), "more line item"),
-                         config_.trace.columns.order_id)
+               scan_->reader.merged_line_item_count() > 0
+                   ? fmt::format("{} merged by \"{}\"",
+                                 format_count_with_noun(scan_->reader.merged_line_item_count(),
+                                                        "more line item"),
+                                 config_.trace.columns.order_id)
                    : "",
-               sorted_ ? "sorted by time" : "",
+               scan_->was_sorted ? "sorted by time" : "",
                s.bad_rows > 0 ? format_count_with_noun(s.bad_rows, "row") + " left out" : "") +
                describe_replayed_segment()}};
 }

@@ -58,8 +58,7 @@ struct ReplayConfig {
 /// Replays a trace as an open loop. A request starts at its row's offset from the first row,
 /// divided by `speed`. TimestampSpreader jitters rows that share a timestamp. With `loop`, the
 /// trace restarts one mean inter-arrival time after its end. A run may also start at the busiest
-/// interval and skip all earlier rows. The constructor scans the file to collect its keys, and
-/// sorts the rows if necessary.
+/// interval and skip all earlier rows. The constructor calls scan_trace() for its keys.
 ///
 /// A key's hash is the placement strategy's hash of its text. Its position in key order is the
 /// eight bytes after the prefix common to all keys. The last key of a scan is estimated from a
@@ -95,8 +94,6 @@ class TraceReplay final : public Workload {
   Duration spread_over() const override { return Duration{rounded_ ? summary_.resolution_ns : 0}; }
 
  private:
-  /// Summarizes the trace, and sorts its rows if they are not in time order.
-  TraceSummary summarize_and_sort_trace(const WorkloadInput& input);
   /// Derives the replay speed from `peak_rate`, and the start time from `from`.
   void resolve_speed_and_start();
   /// The length of trace time that the run, or its repeated part, covers.
@@ -118,10 +115,10 @@ class TraceReplay final : public Workload {
   Duration run_;
   NameHash hash_of_name_;
   KeyNames* key_names_;
+  std::shared_ptr<const ScannedTrace> scan_;
+  const TraceSummary& summary_{scan_->summary};
   TraceReader reader_;
-  std::uint64_t bad_rows_{};
-  bool sorted_{};
-  TraceSummary summary_;
+  std::uint64_t bad_rows_{scan_->was_sorted ? summary_.bad_rows : 0};
   std::optional<TimestampSpreader>
       rounded_;             ///< timestamp jitter; absent if timestamps are distinct or exact
   std::optional<Mix> mix_;  ///< operation mix; absent if the trace has an operation column

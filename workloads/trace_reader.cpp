@@ -80,9 +80,12 @@ TraceReader::TraceReader(const TraceReader& other)
       put_(other.put_),
       cell_columns_(other.cell_columns_),
       sorted_(other.sorted_),
-      times_(other.times_),
-      sizes_(other.sizes_) {
+      times_(other.times_) {
   open_trace_file();
+  // Inferring a column's format again could take a pass over the file.
+  times_ = other.times_;
+  sizes_ = other.sizes_;
+  weights_ = other.weights_;
   if (sorted_) sorted_rows_ = std::make_unique<SortedRecords::Reader>(sorted_);
 }
 

@@ -1,12 +1,17 @@
 #include "workloads/trace_summary.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
+#include <utility>
 
 #include "sim/engine/error.h"
+#include "sim/engine/shared_values.h"
+#include "sim/records/input_file.h"
 #include "sim/records/names.h"
 #include "workloads/key_sketch.h"
 
@@ -83,8 +88,6 @@ void rank_keys_by_popularity(TraceSummary& summary) {
   }
 }
 
-}  // namespace
-
 TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
                              const WorkloadInput& input) {
   TraceSummary s;
@@ -148,6 +151,44 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
   for (std::uint32_t i = 0; i < words.size(); ++i) s.words[numbers.hash(i)] = std::move(words[i]);
   if (all_keys_tracked) rank_keys_by_popularity(s);
   return s;
+}
+
+/// All that a scan depends on. The other settings of a trace only say how it is replayed.
+std::string identity_of_scan(const TraceConfig& config, const std::string& path,
+                             const WorkloadInput& input) {
+  const auto& [time, key, operation, value_size, client, page, order_id, time_of_day, weight] =
+      config.columns;
+  std::vector<std::string_view> operations;
+  for (const Operation& o : input.operations) operations.push_back(o.name);
+  const std::vector<std::string_view> names{path,      config.file, time,   key,
+                                            operation, value_size,  client, page,
+                                            order_id,  time_of_day, weight};
+  return fmt::format("{} {} {} {} {} {} {} {} {}", hash_of_file(path, config.file), names,
+                     operations, input.columns, std::to_underlying(config.format),
+                     config.has_columns, std::to_underlying(config.time_unit),
+                     std::to_underlying(config.bad_rows),
+                     std::bit_cast<std::uintptr_t>(input.hash_of_name));
+}
+
+}  // namespace
+
+ScannedTrace::ScannedTrace(const TraceConfig& config, const std::string& path,
+                           const WorkloadInput& input)
+    : reader(config, path, input.operations, input.columns),
+      summary(summarize_trace(reader, config, input)),
+      was_sorted(!reader.is_in_time_order()) {
+  if (!was_sorted) return;
+  const std::uint64_t bad_rows = summary.bad_rows;
+  reader.sort_rows_by_time();
+  summary = summarize_trace(reader, config, input);
+  summary.bad_rows = bad_rows;
+}
+
+std::shared_ptr<const ScannedTrace> scan_trace(const TraceConfig& config, const std::string& path,
+                                               const WorkloadInput& input) {
+  static SharedValues<ScannedTrace> scans{4};  // the designs of a sweep may hash keys differently
+  return scans.get(identity_of_scan(config, path, input),
+                   [&] { return std::make_shared<ScannedTrace>(config, path, input); });
 }
 
 }  // namespace shardsim::workloads

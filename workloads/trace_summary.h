@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -47,9 +48,19 @@ struct TraceSummary {
   Popularity popularity{};
 };
 
-/// Reads `reader` to its end. Throws UsageError if the trace has no valid row, or if it has bad
-/// rows that the config does not skip; the message describes the first ten.
-TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
-                             const WorkloadInput& input);
+/// A trace that has been read to its end, and sorted if its rows were not in time order.
+struct ScannedTrace {
+  ScannedTrace(const TraceConfig& config, const std::string& path, const WorkloadInput& input);
+
+  TraceReader reader;  ///< knows the file's layout; runs read copies of it
+  TraceSummary summary;
+  bool was_sorted{};  ///< if so, `reader` leaves out the bad rows
+};
+
+/// Runs that read a file in the same way share one scan, while its content is unchanged. Throws
+/// UsageError if the trace has no valid row, or if it has bad rows that the config does not skip;
+/// the message describes the first ten.
+std::shared_ptr<const ScannedTrace> scan_trace(const TraceConfig& config, const std::string& path,
+                                               const WorkloadInput& input);
 
 }  // namespace shardsim::workloads

@@ -34,6 +34,26 @@ std::vector<double> times_s(const std::vector<Request>& all) {
   return times;
 }
 
+TEST(Trace, IsScannedOnceUnlessItsContentOrItsColumnsDiffer) {
+  const Folder folder;
+  const auto replay = [](const std::string& file, const std::string& key_column,
+                         std::uint64_t seed) {
+    return make(trace_section(
+                    file, fmt::format(R"("columns": {{ "time": "t", "key": "{}" }})", key_column)),
+                {.seed = seed});
+  };
+  const std::string file = folder.file("t.csv", "t,k,other\n1,a,x\n2,b,x\n3,c,y\n");
+  const auto first = replay(file, "k", 1);
+  const auto second = replay(file, "k", 2);
+  EXPECT_EQ(&first->popularity(), &second->popularity());
+  EXPECT_EQ(times_s(requests(*first, 9)), (std::vector<double>{0, 1, 2}));
+  EXPECT_EQ(times_s(requests(*second, 9)), (std::vector<double>{0, 1, 2}));
+  EXPECT_EQ(first->key_count(), 3);
+  EXPECT_EQ(replay(file, "other", 1)->key_count(), 2);
+  EXPECT_EQ(replay(folder.file("t.csv", "t,k,other\n1,a,x\n2,a,x\n3,a,y\n"), "k", 1)->key_count(),
+            1);
+}
+
 TEST(Trace, UsesTwitterColumnOrderByDefault) {
   const Folder folder;
   const auto w = make(trace_section(folder.file("t.csv",
