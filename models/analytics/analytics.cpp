@@ -222,6 +222,7 @@ void Analytics::describe_metrics(MetricSink& sink) const {
   constexpr Duration kDeliveryGrace = 10 * PartitionConsumer::kPoll;
   std::vector<Time> unseen;
   for (const PartitionConsumer& c : consumers_) {
+    if (sink.wants_only_background_work()) break;
     c.collect_unpublished_window_panes(now - consumer_context_.allowed_lateness() - kDeliveryGrace,
                                        unseen);
   }
