@@ -106,5 +106,22 @@ TEST(FurtherTrials, AreSimulatedOnceUnlessTheirFileIsDamaged) {
   EXPECT_EQ(read_entire_file(file), stored);
 }
 
+TEST(FurtherTrials, OfASweepGiveTheSameIntervalsWhenTheyAreRead) {
+  const InFreshFolder folder{"further_trials_of_sweep"};
+  write_config();
+  const auto points = [] {
+    EXPECT_EQ(say({"run", "c.json", "-o", "out", "--over=strategy=modulo,ring",
+                   "--rank-by=hotspot.node.max"})
+                  .status,
+              0);
+    return read_entire_file("out/points.csv");
+  };
+  const std::string first = points();
+  const std::filesystem::path file = std::filesystem::path{"out"} / Trials::kFileName;
+  const auto written = std::filesystem::last_write_time(file);
+  EXPECT_EQ(points(), first);
+  EXPECT_EQ(std::filesystem::last_write_time(file), written) << "a new trial rewrites the file";
+}
+
 }  // namespace
 }  // namespace shardsim

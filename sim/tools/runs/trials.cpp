@@ -1,6 +1,7 @@
 #include "sim/tools/runs/trials.h"
 
 #include <algorithm>
+#include <cmath>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -88,23 +89,45 @@ RunResult Trials::run_cell(Scenario& scenario, bool is_applicable, const RunOpti
   return run;
 }
 
-RunRecord Trials::run(Scenario scenario, bool measures_overload) {
-  // These runs omit costly metrics, so they never stand for a cell that has a file.
-  const std::string hash = config_hash(resolved_config(scenario), scenario.content_hash()) +
-                           (measures_overload ? "-ample" : "-served");
+RunResult Trials::further_trial(const std::string& hash,
+                                const std::function<RunResult()>& simulate_once) {
   std::unique_lock lock{mutex_};
   further_.insert(hash);
   if (!by_hash_.contains(hash)) {
     lock.unlock();
-    RunResult run = run_scenario(
-        scenario, {.chance = false, .stored = false, .measures_excess_demand = measures_overload});
+    RunResult run = simulate_once();
     lock.lock();
-    by_hash_.try_emplace(hash, Simulated{scenario.challenge.name, std::move(run)});
+    by_hash_.try_emplace(hash, Simulated{"", std::move(run)});
     has_new_further_ = true;
   }
-  RunResult run = by_hash_.at(hash).run;
-  lock.unlock();
-  return record_of_run(scenario, std::move(run), {kPeakDemand});
+  return by_hash_.at(hash).run;
+}
+
+RunRecord Trials::run(Scenario scenario, bool measures_overload) {
+  // These runs omit costly metrics, so they never stand for a cell that has a file.
+  const std::string hash = config_hash(resolved_config(scenario), scenario.content_hash()) +
+                           (measures_overload ? "-ample" : "-served");
+  const auto simulate_once = [&] {
+    return run_scenario(
+        scenario, {.chance = false, .stored = false, .measures_excess_demand = measures_overload});
+  };
+  return record_of_run(scenario, further_trial(hash, simulate_once), {kPeakDemand});
+}
+
+Numbers Trials::measure(Scenario scenario, const RunOptions& options,
+                        const std::vector<std::string>& metrics) {
+  const std::string hash = config_hash(resolved_config(scenario), scenario.content_hash()) + "-" +
+                           hash_of_text(json_text(Json(metrics)));
+  const auto simulate_once = [&] {
+    const RunRecord run = simulate(scenario, options);
+    Json values = Json::object();
+    for (const std::string& metric : metrics) {
+      const double value = run.metrics.find(metric).value_or(NAN);
+      if (std::isfinite(value)) values[metric] = value;
+    }
+    return RunResult{.metrics = values.dump()};
+  };
+  return Json::parse(further_trial(hash, simulate_once).metrics).get<Numbers>();
 }
 
 void Trials::load(const std::filesystem::path& folder) {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <set>
@@ -24,7 +25,7 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
 /// runs. Thread-safe.
 class Trials {
  public:
-  /// The further trials of a verdict have no result files, and are kept in this file of the folder.
+  /// Further trials have no result files, and are kept in this file of the folder.
   static constexpr const char* kFileName = ".shardsim-trials";
 
   /// Like run_scenario(), without tables. Cells are equal if a swept strength does not change them,
@@ -32,6 +33,9 @@ class Trials {
   RunResult run_cell(Scenario& scenario, bool is_applicable, const RunOptions& options);
   /// A further trial. Its demand is measured even if it is overloaded, if `measures_overload`.
   RunRecord run(Scenario scenario, bool measures_overload = true);
+  /// The finite values of these metrics in a further trial, of which nothing else is kept.
+  Numbers measure(Scenario scenario, const RunOptions& options,
+                  const std::vector<std::string>& metrics);
 
   /// Reads the further trials of an earlier command. A missing or damaged file has none.
   void load(const std::filesystem::path& folder);
@@ -44,10 +48,13 @@ class Trials {
     std::string challenge;
     RunResult run;
   };
+  /// The further trial with this hash; `simulate_once` is called unless it is known.
+  RunResult further_trial(const std::string& hash, const std::function<RunResult()>& simulate_once);
+
   std::mutex mutex_;
   std::map<std::string, Simulated> by_hash_;
   std::size_t bytes_{};
-  std::set<std::string> further_;  ///< the hashes that run() has used
+  std::set<std::string> further_;  ///< the hashes of the further trials that were used
   bool has_new_further_{};
 };
 

@@ -130,14 +130,25 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
   }
 }
 
-void add_further_trials_of_verdict(const ConfigFile& config, const SweepOptions& options,
-                                   SweepResult& sweep) {
+/// Calls `use` with the further trials that the folder keeps, and then keeps those that it has
+/// used.
+void with_kept_trials(const ConfigFile& config, const SweepOptions& options,
+                      const std::function<void(Trials&)>& use) {
   // A plug-in's program may have changed since.
   const bool is_kept = std::ranges::none_of(config.points, [&](const Point& point) {
     return uses_any_plugin(point.config, *config.registries);
   });
   Trials trials;
   if (is_kept && !options.fresh) trials.load(options.folder);
+  use(trials);
+  try {
+    if (is_kept) trials.save(options.folder);
+  } catch (const RunError&) {  // the summary reports a folder that can't be written
+  }
+}
+
+void add_further_trials_of_verdict(const ConfigFile& config, const SweepOptions& options,
+                                   Trials& trials, SweepResult& sweep) {
   for (;;) {
     const RankedSweep ranked{config, sweep};
     SeedChecks checks = check_close_recommendations(config, ranked.ranking, trials, options.jobs);
@@ -149,10 +160,6 @@ void add_further_trials_of_verdict(const ConfigFile& config, const SweepOptions&
     sweep.growth_limit = find_growth_limit(config, ranked.ranking, trials, options.jobs);
     sweep.hot_key_in_outage = test_hot_key_in_outage(config, ranked.ranking, trials);
     break;
-  }
-  try {
-    if (is_kept) trials.save(options.folder);
-  } catch (const RunError&) {  // the summary reports a folder that can't be written
   }
 }
 
@@ -285,8 +292,10 @@ class GrowingSweep {
   }
 
   void record_short_run_errors(const ConfigFile& all) {
-    errors_ = measure_short_run_errors(all, *sweep_.run_length, sweep_.runs, kMinReplications,
-                                       options_.jobs);
+    with_kept_trials(all, options_, [&](Trials& trials) {
+      errors_ = measure_short_run_errors(all, *sweep_.run_length, sweep_.runs, kMinReplications,
+                                         trials, options_.jobs);
+    });
     for (std::size_t point = 0; point < points_; ++point)
       sweep_.runs[point * all.replications].short_run_bias = errors_[point].bias;
   }
@@ -359,7 +368,11 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   FirstSeeds meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
-  if (!config.challenges.empty()) add_further_trials_of_verdict(config, options, sweep);
+  if (!config.challenges.empty()) {
+    with_kept_trials(config, options, [&](Trials& trials) {
+      add_further_trials_of_verdict(config, options, trials, sweep);
+    });
+  }
   check_expectations_and_write_summary(config, sweep, options, folder);
   return sweep;
 }

@@ -9,13 +9,19 @@ namespace shardsim {
 
 namespace {
 
+std::vector<std::string> metrics_with_short_run_error(const RunRecord& run) {
+  std::vector<std::string> metrics;
+  for (const auto& [metric, value] : run.metrics.numbers()) {
+    // Max throughput has its own runs.
+    if (is_independent_of_run_length(metric) && metric != kMaxThroughput) metrics.push_back(metric);
+  }
+  return metrics;
+}
+
 ShortRunError compare_with_shorter_runs(std::span<const RunRecord> runs,
                                         std::span<const RunRecord> shorter_runs) {
   ShortRunError error;
-  for (const auto& entry : runs.front().metrics.numbers()) {
-    const std::string& metric = entry.first;
-    // Max throughput has its own runs.
-    if (!is_independent_of_run_length(metric) || metric == kMaxThroughput) continue;
+  for (const std::string& metric : metrics_with_short_run_error(runs.front())) {
     double pairs = 0;
     double sum = 0;
     double squares = 0;
@@ -40,12 +46,16 @@ ShortRunError compare_with_shorter_runs(std::span<const RunRecord> runs,
 
 std::vector<ShortRunError> measure_short_run_errors(const ConfigFile& config, RunLength length,
                                                     std::span<const RunRecord> runs,
-                                                    std::uint32_t seeds, std::uint32_t jobs) {
+                                                    std::uint32_t seeds, Trials& trials,
+                                                    std::uint32_t jobs) {
   const std::vector<RunRecord> shorter_runs = Runner{{.jobs = jobs}}.run(
       runs.size() / config.replications * seeds, [&](std::size_t i, const RunOptions& options) {
         Scenario scenario = config.scenario(i / seeds * config.replications + i % seeds);
         scenario.duration = length.shorter().duration();
-        return simulate(scenario, options);
+        const auto metrics = metrics_with_short_run_error(runs[i / seeds * config.replications]);
+        return RunRecord{
+            .status = RunStatus::ok,
+            .metrics = MetricValues{trials.measure(std::move(scenario), options, metrics)}};
       });
   std::vector<ShortRunError> errors;
   for (std::size_t point = 0; point * config.replications < runs.size(); ++point) {

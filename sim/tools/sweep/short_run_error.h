@@ -22,6 +22,7 @@ struct ShortRunError {
 /// ConfigFile::points, and the first `seeds` of each point must have run.
 std::vector<ShortRunError> measure_short_run_errors(const ConfigFile& config, RunLength length,
                                                     std::span<const RunRecord> runs,
-                                                    std::uint32_t seeds, std::uint32_t jobs);
+                                                    std::uint32_t seeds, Trials& trials,
+                                                    std::uint32_t jobs);
 
 }  // namespace shardsim
