@@ -5,6 +5,7 @@
 #include <cmath>
 #include <utility>
 
+#include "sim/cluster/cluster.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/excess_demand.h"

@@ -110,7 +110,7 @@ TEST(FurtherTrials, OfASweepGiveTheSameIntervalsWhenTheyAreRead) {
   const InFreshFolder folder{"further_trials_of_sweep"};
   write_config();
   const auto points = [] {
-    EXPECT_EQ(say({"run", "c.json", "-o", "out", "--over=strategy=modulo,ring",
+    EXPECT_EQ(say({"run", "c.json", "-o", "out", "--set=rate=3k", "--over=strategy=modulo,ring",
                    "--rank-by=hotspot.node.max"})
                   .status,
               0);

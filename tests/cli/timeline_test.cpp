@@ -243,7 +243,7 @@ TEST(PlayedTimeline, CapacityIsTheNormalRateAtWhichABurstHolds) {
   const Spoken said =
       command_with_events({"capacity", "--json"}, {"1s: rate=2x for 2s"}, {"duration=4s"});
   ASSERT_EQ(said.status, 0) << said.err;
-  EXPECT_NEAR(TimelineJson::parse(said.out)["strategies"][0]["rate_per_s"]["value"], 14'000 / 2,
+  EXPECT_NEAR(TimelineJson::parse(said.out)["strategies"][0]["rate_per_s"]["value"], 14'000 / 2.0,
               700);
 }
 

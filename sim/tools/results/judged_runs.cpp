@@ -9,6 +9,7 @@
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/time_scales.h"
 #include "sim/tools/results/harms.h"
+#include "sim/tools/results/metric_labels.h"
 #include "sim/tools/results/slo.h"
 
 namespace shardsim {
