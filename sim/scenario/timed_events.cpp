@@ -91,7 +91,11 @@ std::vector<EventName> timed_events_of(const Scenario& scenario) {
   }
   const TimeScales scales = time_scales_of(scenario);
   for (const TimedChange& change : scales.changes) add(change.at, change.lasts, change.name);
-  if (scales.has_changing_rate() && scales.rate->steps.size() <= kMaxRateSteps + 1) {
+  // Steps that end within the warm-up are only the way to the measured rate, as in a search's
+  // trials.
+  if (scales.has_changing_rate() && scales.rate->steps.size() <= kMaxRateSteps + 1 &&
+      std::ranges::any_of(scales.rate->steps,
+                          [&](const RateStep& s) { return s.at > scenario.warmup; })) {
     const std::vector<RateStep>& steps = scales.rate->steps;
     for (std::size_t i = 1; i < steps.size(); ++i) {
       if (steps[i].rate != steps[i - 1].rate)

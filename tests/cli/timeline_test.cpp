@@ -68,6 +68,16 @@ TEST(PlayedTimeline, ASeventhOfTheRequestsFailWhileOneOfSevenNodesIsDown) {
       << "five healthy seconds end the run";
 }
 
+TEST(PlayedTimeline, ARampWithinTheWarmupIsNoEvent) {
+  const auto events_with_warmup = [](const std::string& warmup) {
+    const std::string ramp = R"(rate=[["0s", "1k/s"], ["200ms", "2k/s"], ["500ms", "3k/s"]])";
+    const TimelineJson result = result_with_events({}, {ramp, "duration=2s", "warmup=" + warmup});
+    return result["metrics"].value("events", TimelineJson::array()).size();
+  };
+  EXPECT_EQ(events_with_warmup("100ms"), 2U);
+  EXPECT_EQ(events_with_warmup("500ms"), 0U);
+}
+
 TEST(PlayedTimeline, OnlyARestartHasAWait) {
   const TimelineJson events =
       result_with_events({"1s: crash node 3 for 1s", "3s: restart node 2 for 1s"},
