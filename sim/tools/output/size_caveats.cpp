@@ -28,11 +28,11 @@ namespace {
 std::string fullest_node_line(const SizedCluster& sized, SizeUnits units) {
   if (std::isnan(sized.fullest_node_bytes)) return "Space was not checked";
   const double used = sized.resident.bytes > 0 ? sized.disk_utilization : sized.space_utilization;
-  return fmt::format("Max storage: {} on one node{}", readable_size(sized.fullest_node_bytes, units),
-                     std::isnan(used)
-                         ? "; space was not checked (--set disk=4TB does)"
-                         : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
-                                       std::ceil(100 * used)));
+  return fmt::format(
+      "Max storage: {} on one node{}", readable_size(sized.fullest_node_bytes, units),
+      std::isnan(used) ? "; space was not checked (--set disk=4TB does)"
+                       : fmt::format(", {:.0f}% of its limit, without compaction and snapshots",
+                                     std::ceil(100 * used)));
 }
 
 std::string_view nodes_label_of(ResourceKind kind) {
