@@ -158,8 +158,8 @@ class FileSource final : public ByteSource {
     return static_cast<std::uint64_t>(std::max<off_t>(0, status.st_size - start_));
   }
 
-  /// Differs after any later change of the file. Empty for a file that has just changed, since some
-  /// file systems count its time in steps of up to two seconds.
+  /// A cache key that changes whenever the file does. Empty if the file was modified just now:
+  /// timestamps may be as coarse as two seconds, so a second write could go unnoticed.
   std::string version() const {
     constexpr std::time_t kSettledAfterS = 3;
     struct stat status{};

@@ -69,7 +69,8 @@ struct RunOptions {
   /// How often a run calls `progress`, at least.
   std::int64_t progress_calls{200};
   /// Whether a run that is overloaded, or whose rate varies, is repeated with ample capacity at its
-  /// peak. If not, its demand and its imbalance are lower bounds. Events are repeated regardless.
+  /// peak. If not, its demand and its imbalance are lower bounds. The demand during a timed event
+  /// that saturates a node is always measured by such a second run.
   bool measures_excess_demand{true};
   const EarlyFailure* early_failure{};  ///< internal, for the trials of searches; may be null
 };
