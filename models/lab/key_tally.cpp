@@ -125,7 +125,7 @@ class KeyBlockTallier {
       const auto count = [&](const Placement* after, const std::vector<bool>& was_member,
                              const std::vector<bool>& is_member, MovedReplicas& moved) {
         if (after == nullptr) return;
-        const ReplicaSet then = after->locate(key).replicas;
+        const ReplicaSet then = after->locate_after(key, now).replicas;
         count_replica_moves(now, then, shares_[i], place, was_member, is_member, moved);
         for (const NodeId node : then) {
           moved.loads[node.index()] += shares_[i] / static_cast<double>(then.size());

@@ -140,6 +140,10 @@ class PlacementByHashValue final : public Placement {
   Located locate(const Key& key) const override {
     return inner_->locate({.hash = hash_.strategy_input(key), .position = key.position});
   }
+  Located locate_after(const Key& key, const ReplicaSet& previous) const override {
+    return inner_->locate_after({.hash = hash_.strategy_input(key), .position = key.position},
+                                previous);
+  }
   std::size_t partitions() const override { return inner_->partitions(); }
   ReplicaSet replicas_of(PartitionId partition) const override {
     return inner_->replicas_of(partition);

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "models/placement/spread.h"
@@ -30,6 +32,11 @@ class NodePlacement : public Placement {
 
   const SpreadRule& rule() const { return rule_; }
   NodeId node(std::uint32_t member) const { return nodes_[member]; }
+  std::optional<std::uint32_t> member_of(NodeId id) const {
+    const auto found = std::ranges::lower_bound(nodes_, id);
+    if (found == nodes_.end() || *found != id) return {};
+    return static_cast<std::uint32_t>(found - nodes_.begin());
+  }
   /// The location of an unreplicated key that `owner_member` owns.
   Located key_location_for(std::uint32_t owner_member) const {
     Located located{.partition = PartitionId{owner_member}, .replicas = {}};

@@ -1,3 +1,5 @@
+#include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "models/placement/chosen_hash.h"
@@ -36,13 +38,30 @@ class RendezvousPlacement final : public NodePlacement {
     rendezvous_hash_.choose_remaining_replicas(key.hash, choice);
     return key_location_for(choice);
   }
+  /// Only a node that has joined can outrank the previous owner.
+  Located locate_after(const Key& key, const ReplicaSet& previous) const override {
+    const std::optional<std::uint32_t> owner = joined_ ? member_of(previous[0]) : std::nullopt;
+    if (!joined_ || !owner) return locate(key);
+    return key_location_for(rendezvous_hash_.top_ranked_of(key.hash, *owner, *joined_));
+  }
   Bytes memory() const override { return node_table_memory() + rendezvous_hash_.memory(); }
 
  private:
   RendezvousPlacement(const std::vector<Member>& members, const PlacementInput& input)
-      : NodePlacement(members, input), rendezvous_hash_(members, input.seed) {}
+      : NodePlacement(members, input), rendezvous_hash_(members, input.seed) {
+    const auto* previous = dynamic_cast<const RendezvousPlacement*>(input.previous);
+    if (previous == nullptr || input.replicas > 1 || !rendezvous_hash_.weighs_equally() ||
+        !previous->rendezvous_hash_.weighs_equally())
+      return;
+    std::vector<std::uint32_t>& joined = joined_.emplace();
+    for (std::uint32_t i = 0; i < members.size(); ++i) {
+      if (!previous->member_of(members[i].node)) joined.push_back(i);
+    }
+  }
 
   RendezvousHash rendezvous_hash_;
+  /// The members that the previous placement lacks; nullopt if locate_after() saves nothing.
+  std::optional<std::vector<std::uint32_t>> joined_;
 };
 
 }  // namespace

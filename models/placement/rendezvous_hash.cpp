@@ -248,6 +248,15 @@ std::uint32_t RendezvousHash::top_ranked_eligible_member(std::uint64_t key,
                             is_eligible);
 }
 
+std::uint32_t RendezvousHash::top_ranked_of(std::uint64_t key, std::uint32_t member,
+                                            std::span<const std::uint32_t> rivals) const {
+  const EqualWeightCosts costs{key, salts_.data()};
+  std::pair best{costs.rendezvous_cost_of_member(member), member};
+  for (const std::uint32_t rival : rivals)
+    best = std::min(best, {costs.rendezvous_cost_of_member(rival), rival});
+  return best.second;
+}
+
 Bytes RendezvousHash::memory() const {
   return Bytes{static_cast<std::int64_t>(salts_.capacity() * sizeof(std::uint64_t) +
                                          weights_.capacity() * sizeof(double))};

@@ -32,6 +32,11 @@ class RendezvousHash {
   /// The top-ranked `eligible` member for `key`; at least one must be eligible.
   std::uint32_t top_ranked_eligible_member(std::uint64_t key, std::span<const char> eligible) const;
 
+  bool weighs_equally() const { return equal_weights_; }
+  /// The top-ranked of `member` and its `rivals`, which must have equal weights.
+  std::uint32_t top_ranked_of(std::uint64_t key, std::uint32_t member,
+                              std::span<const std::uint32_t> rivals) const;
+
   Bytes memory() const;
 
  private:

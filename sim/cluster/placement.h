@@ -110,6 +110,10 @@ class Placement {
   /// The partition of `key` and its replicas in preference order: min(replicas, members) distinct
   /// nodes, in distinct failure domains as far as there are enough.
   virtual Located locate(const Key& key) const = 0;
+  /// The same, given the key's replicas in PlacementInput::previous, which may save work.
+  virtual Located locate_after(const Key& key, const ReplicaSet& /*previous*/) const {
+    return locate(key);
+  }
 
   /// Prefetches the memory that a lookup of `key` will read. The two stages allow for an address
   /// that depends on an earlier load.

@@ -5,6 +5,7 @@
 
 #include <cmath>
 
+#include "models/placement/registry.h"
 #include "sim/engine/random.h"
 #include "tests/models/placement/placement_world.h"
 
@@ -26,6 +27,19 @@ TEST(PortableLog, IsTheNaturalLogarithm) {
 
 // Equal weights are compared as integers. A weight of nearly 1 makes the code compare logarithms,
 // with the same result.
+TEST(RendezvousLookups, PreviousOwnerGivesTheSameNodeAsAFullLookup) {
+  const auto factory = placement::rendezvous.make_factory();
+  const auto before = factory->build(without(cluster_of(40), 7));
+  for (const PlacementInput& members :
+       {cluster_of(43), without(cluster_of(41), 12), with(cluster_of(40), member(40, 3))}) {
+    const auto after = factory->build(following(*before, members));
+    for (const Key& key : random_keys(2000)) {
+      ASSERT_EQ(after->locate_after(key, before->locate(key).replicas).replicas,
+                after->locate(key).replicas);
+    }
+  }
+}
+
 void expect_equal_weights_match_weighted_path(std::vector<Member> members, Spread spread) {
   const SpreadRule rule{members, 3, spread};
   const RendezvousHash even{members, 9};
