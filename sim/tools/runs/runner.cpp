@@ -50,7 +50,8 @@ class StoredRuns {
   /// The config_hash() of the run, if there is a stored result with it; otherwise empty. Results
   /// contain no tables, so runs that need tables are repeated.
   std::string hash_of_stored_result(std::size_t run) {
-    if (store_.fresh || !store_.csv.empty() || store_.kept == nullptr) return {};
+    if (store_.fresh || store_.is_provisional || !store_.csv.empty() || store_.kept == nullptr)
+      return {};
     const bool uses_plugin = uses_plugin_in_run(run);
     if (uses_plugin && !store_.reuse_plugin_runs) return {};
     const std::string file = result_name(config_, run);
@@ -79,7 +80,7 @@ class StoredRuns {
     if (record.cached) return finalize_cached_record(run, record);
     if (store_.read_only) throw RunError("there is no complete result of this point");
     // If the run fails, the result of an earlier version of the plug-in must not pass for its own.
-    if (uses_plugin_in_run(run)) store_.owner->withdraw(file);
+    if (uses_plugin_in_run(run) && !store_.is_provisional) store_.owner->withdraw(file);
 
     Result result = with_scenario_of_run(run, [&](Scenario& s) {
       const RunOptions options{.progress = progress, .tables = !store_.csv.empty(), .timed = false};
@@ -94,6 +95,7 @@ class StoredRuns {
     record.events = static_cast<double>(result.events);
     record.wall_s = result.wall_s;
     finalize_record_and_drop_unused_metrics(run, result.config, record);
+    if (store_.is_provisional) return;
     result.summary = record.summary;
     result.max_throughputs = record.max_throughputs;
     result.throughput = record.throughput;

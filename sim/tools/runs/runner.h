@@ -80,6 +80,7 @@ struct ResultStore {
   const KeptResults* kept{};       ///< the results to reuse; may be null
   Trials* trials{};                ///< internal; may be null
   std::vector<Expectation> slo{};  ///< for the verdict in each run's summary
+  bool is_provisional{};           ///< internal: neither read nor write any result
 };
 
 /// The indices into `runs` in the order in which they start: the most expensive first, so that the

@@ -27,8 +27,9 @@ class ScorecardRuns {
   using Runs = std::vector<std::size_t>;
 
   ScorecardRuns(Runner& runner, const ConfigFile& config, const ResultStore& store)
-      : runner_(runner), config_(config), store_(store) {
-    if (config.notes.is_quick) shortened_ = config;
+      : runner_(runner), config_(config), store_(store), store_of_short_runs_(store) {
+    store_of_short_runs_.is_provisional = !config.notes.is_quick;
+    if (!config.notes.is_quick) store_of_short_runs_.first_run = {};
   }
 
   /// The runs of each design, the simplest first, for each scorecard.
@@ -61,6 +62,7 @@ class ScorecardRuns {
       if (!config_.baseline.empty() &&
           selection_matches_sweep_point(config_.baseline, design_of(own[0])))
         continue;
+      if (!config_.notes.is_quick) estimate_until_ruled_out(own);
       if (!has_headroom(own)) continue;
       if (!leaves_new_nodes_idle(own)) return &own;
       if (with_idle_nodes == nullptr) with_idle_nodes = &own;
@@ -86,6 +88,10 @@ class ScorecardRuns {
     }
   }
 
+  void forget_estimates() {
+    std::erase_if(records_, [](const auto& record) { return record.second.is_screened; });
+  }
+
   /// Executes the missing `runs`, except those of designs that fail under normal load.
   std::vector<RunRecord> finish(const Runs& runs) {
     execute(in_challenge(runs, kNormalChallenge));
@@ -100,11 +106,6 @@ class ScorecardRuns {
     std::vector<RunRecord> all;
     for (const std::size_t run : runs) all.push_back(std::move(records_[run]));
     return all;
-  }
-
-  bool needs_confirmation(const Runs& own) const {
-    return config_.notes.confirms_close_answers() &&
-           std::ranges::any_of(own, [this](std::size_t run) { return cell_of(run).is_close(); });
   }
 
   Selection design_of(std::size_t run) const {
@@ -132,6 +133,15 @@ class ScorecardRuns {
     return runs;
   }
 
+  /// Short runs of a design's cells, the challenges that have stopped other designs first.
+  void estimate_until_ruled_out(const Runs& own) {
+    for (const std::string& challenge : deciding_) {
+      execute_short(in_challenge(own, challenge));
+      if (!first_challenge_without_headroom(own).empty()) return;
+    }
+    execute_short(own);
+  }
+
   /// Executes those without a result.
   void execute(Runs runs) {
     std::erase_if(runs, [this](std::size_t run) { return records_.contains(run); });
@@ -155,7 +165,8 @@ class ScorecardRuns {
 
   void execute_points_of(const ConfigFile& config, const Runs& runs) {
     if (runs.empty()) return;
-    std::vector<RunRecord> done = runner_.run(config, runs, store_);
+    std::vector<RunRecord> done =
+        runner_.run(config, runs, &config == &config_ ? store_ : store_of_short_runs_);
     for (std::size_t i = 0; i < runs.size(); ++i) {
       done[i].is_screened = &config != &config_;
       records_[runs[i]] = std::move(done[i]);
@@ -165,6 +176,7 @@ class ScorecardRuns {
   /// Leaves out the cells that an expectation needs in full. A stored full result replaces no short
   /// run, so that the results do not depend on earlier commands.
   void execute_short(Runs runs) {
+    if (!shortened_) shortened_ = config_;
     std::erase_if(runs, [this](std::size_t run) {
       return records_.contains(run) ||
              is_selected_by_expectation(config_, config_.points[run].values) ||
@@ -238,7 +250,8 @@ class ScorecardRuns {
   Runner& runner_;
   const ConfigFile& config_;
   const ResultStore& store_;
-  std::optional<ConfigFile> shortened_;  ///< with --quick; some of its points are short runs
+  ResultStore store_of_short_runs_;
+  std::optional<ConfigFile> shortened_;  ///< some of its points are short runs
   std::vector<std::string> deciding_{std::string{kNormalChallenge}};
   std::map<std::size_t, RunRecord> records_;
 };
@@ -251,7 +264,8 @@ std::vector<RunRecord> execute_challenge_runs(
   ScorecardRuns cells{runner, config, store};
   const ScorecardRuns::Runs all{runs.begin(), runs.end()};
   const bool is_quick = config.notes.is_quick;
-  if (!(is_quick || so_far) || runs.size() != config.runs() || !config.rank_by.empty())
+  if (!(is_quick || (so_far && !store.read_only)) || runs.size() != config.runs() ||
+      !config.rank_by.empty())
     return cells.finish(all);
   if (is_quick) {
     runner.plan_runs((1 + kShareOfQuickRuns) * static_cast<double>(runs.size()));
@@ -263,13 +277,11 @@ std::vector<RunRecord> execute_challenge_runs(
     if (is_quick && recommended == nullptr) {
       for (const ScorecardRuns::Runs& own : designs) cells.replace_estimates(own);
     } else if (!is_quick && recommended != nullptr) {
-      so_far('"' + design_name(cells.design_of(recommended->front())) +
-             "\" is the simplest design with headroom" +
-             (cells.needs_confirmation(*recommended)
-                  ? " under this seed; the other cells and further seeds follow"
-                  : "; the other cells follow"));
+      so_far("provisionally, \"" + design_name(cells.design_of(recommended->front())) +
+             "\" is the simplest design with headroom; all cells now run in full");
     }
   }
+  if (!is_quick) cells.forget_estimates();
   return cells.finish(all);
 }
 

@@ -17,8 +17,9 @@ inline constexpr double kShareOfQuickRuns = 0.4;
 /// Runner::run() for a config with challenges. The runs under normal load come first. If a design
 /// fails one of them, its other runs keep the status not_run, unless an expectation selects them.
 ///
-/// With `so_far`, which gets the recommendation early, the cells that decide it run before the
-/// others. With --quick, every cell is a short run first, and only those that decide run in full.
+/// With --quick, every cell is a short run first, and only those that decide run in full. With
+/// `so_far`, the same steps find a provisional recommendation for it, and then all cells run in
+/// full.
 ///
 /// A part of a shared sweep knows only its own runs, so it skips fewer. The owner of the folder
 /// removes those results, so that the files do not depend on how the sweep was divided.
