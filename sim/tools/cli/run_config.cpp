@@ -97,13 +97,12 @@ class ConfigRun {
 
   /// `stored_sweep` is the folder of the sweep that is being rerun; empty if there is none.
   int run(const std::string& stored_sweep) {
-    if (!arguments_.shard.empty()) return run_sweep_shard(parse_shard_option(arguments_.shard));
     std::vector<RunEstimate> estimates;
     warnings_ = arguments_.trace_out.empty()
                     ? choose_sampling_and_warn(config_, estimates, PilotGoal::detect_saturation)
                     : config_warnings(config_, estimates, PilotGoal::detect_saturation);
     const bool changed = changes_settings(arguments_);
-    if (adds_seeds() && !is_shared_between_tasks()) {
+    if (!config_.replications_given && (arguments_.once || !is_shared_between_tasks())) {
       if (stored_sweep.empty() || changed) {
         run_length_ = shortest_run_length(config_, estimates);
       } else if (const auto stored = run_length_of_stored_sweep(stored_sweep)) {
@@ -112,6 +111,9 @@ class ConfigRun {
       }
     }
     if (run_length_) convert_estimates_to_length(*run_length_, estimates, warnings_);
+    if (run_length_ && !adds_seeds()) set_run_length(config_, *run_length_);
+    if (!arguments_.shard.empty())
+      return run_sweep_shard(parse_shard_option(arguments_.shard), estimates);
     for (const ConfigWarning& w : warnings_) {
       if (w.kind != Problem::Kind::long_run || arguments_.quiet) continue;
       print_message(terminal_, fmt::format("note: {}: {}", w.setting, w.problem_and_fix_text()));
@@ -350,9 +352,9 @@ class ConfigRun {
   }
 
   /// Runs one part of a sweep, for --shard.
-  int run_sweep_shard(const SweepPart& part) {
+  int run_sweep_shard(const SweepPart& part, const std::vector<RunEstimate>& estimates) {
     const std::filesystem::path folder = checked_sweep_output_folder();
-    predict_cost(quick_estimates(config_), part);
+    predict_cost(estimates, part);
     ProgressBar progress{terminal_, arguments_.quiet};
     progress.expect(cost_.time);
     const std::vector<RunRecord> outcomes =

@@ -367,6 +367,8 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   FirstSeeds meter;
   SweepResult sweep{execute_runs(runner, meter, config, options, folder)};
+  sweep.run_length = options.run_length;
+  sweep.budget = options.budget;
   if (options.merge) throw_if_results_missing(sweep, options);
   if (!config.challenges.empty()) {
     with_kept_trials(config, options, [&](Trials& trials) {
