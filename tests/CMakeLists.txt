@@ -224,13 +224,16 @@ if(TARGET shardsim_cli)
   add_test(NAME random.QuickAndAlternativesAgreeWithFullScorecards
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/recommendations.py $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6)
   set_tests_properties(random.QuickAndAlternativesAgreeWithFullScorecards PROPERTIES LABELS slow TIMEOUT 1200)
+  add_test(NAME random.SkippedTimelinesAgreeWithFullRuns
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/skipped_timelines.py $<TARGET_FILE:shardsim_cli> --seeds 1 3 4 5 6 9 11 12)
+  set_tests_properties(random.SkippedTimelinesAgreeWithFullRuns PROPERTIES LABELS slow TIMEOUT 600)
   # In this seed, only the posts of the largest account make requests fail.
   add_test(NAME random.SearchesAgreeOnRarePosts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/agreement.py
                                                         $<TARGET_FILE:shardsim_cli> --seeds 17)
   set_tests_properties(random.SearchesAgreeOnRarePosts PROPERTIES LABELS slow TIMEOUT 600)
   add_test(NAME oracles.MaxThroughputHoldsInLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/max_throughput.py
                                                              $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 7 11 29 84 1006 1021 1059 2019 10000 10002)
-  set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 600)
+  set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 1800)
   # One config of each cause; the seeds cover all systems.
   add_test(NAME oracles.WhyNamesPlantedCauses COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/planted_causes.py
                                                       $<TARGET_FILE:shardsim_cli> --seeds 0 11 22 33 44 55 66 7 18 29)

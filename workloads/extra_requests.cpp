@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "sim/engine/portable_math.h"
 #include "workloads/mix.h"
@@ -91,6 +92,19 @@ ExtraRequests::Arrival ExtraRequests::take_next() {
   const DrawKey hot{.request = uniform_int_below(bits.b, source->hot_keys), .attempt = 1};
   if (hot.request < large_key_count_) return {source->operation, hot.request};
   return {source->operation, uniform_int_below(stream_.bits(hot).a, key_count_)};
+}
+
+void ExtraRequests::skip_to(Time time) {
+  for (std::uint32_t entry = 0; entry < sources_.size(); ++entry) {
+    Source& source = sources_[entry];
+    const double gaps = std::max(0.0, seconds(time - source.from)) * source.per_s;
+    const RandomBits bits = stream_.bits({.request = source.sent++, .entity = entry});
+    const double next = source.is_poisson ? gaps + portable::exponential(bits.a) : std::ceil(gaps);
+    // Rounding must not lead before `time`.
+    source.next_ns =
+        std::max(next * 1e9 / source.per_s, static_cast<double>((time - source.from).count()));
+  }
+  find_next_time();
 }
 
 double ExtraRequests::expected_until(Time end_time, std::optional<OperationId> operation) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -38,6 +39,9 @@ class ExtraRequests {
   /// kNever without entries.
   Time next_time() const { return next_time_; }
   Arrival take_next();
+  /// See Workload::skip_to().
+  void skip_to(Time time);
+  bool has_batch_work() const { return std::ranges::any_of(sources_, &Source::is_batch); }
   /// The expected number of requests before `end_time`: of one operation, or of all.
   double expected_until(Time end_time, std::optional<OperationId> operation = {}) const;
 

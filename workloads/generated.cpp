@@ -195,13 +195,16 @@ std::string_view GeneratedWorkload::needs_every_request() const {
   if (config_.arrivals.process == ArrivalProcess::on_off) {
     return "requests come in bursts (/workload/arrivals/process)";
   }
+  if (hottest_key_is_newest())
+    return "keys are popular only while they are new (/workload/keys/distribution)";
   if (!config_.extra.empty()) return "it has extra requests (/workload/extra)";
   if (!config_.keys.flash.empty()) return "a flash crowd makes a key hot (/workload/keys/flash)";
-  if (config_.keys.distribution == KeyDistribution::latest &&
-      mix_.share_of_operation(insert_op_) > 0) {
-    return "keys are popular only while they are new (/workload/keys/distribution)";
-  }
   return {};
+}
+
+bool GeneratedWorkload::can_skip_requests() const {
+  return arrivals_ && config_.arrivals.process != ArrivalProcess::on_off &&
+         !hottest_key_is_newest() && !extra_.has_batch_work();
 }
 
 double GeneratedWorkload::expected_until(Time end_time) const {
@@ -236,7 +239,10 @@ bool GeneratedWorkload::hottest_key_is_newest() const {
 void GeneratedWorkload::skip_to(Time target_time) {
   const double inserts = mix_.share_of_operation(insert_op_);
   if (inserts > 0) {
-    skipped_inserts_ += inserts * (expected_until(target_time) - expected_until(arrivals_->now()));
+    const auto in_mix_until = [this](Time t) {
+      return expected_until(t) - extra_.expected_until(t);
+    };
+    skipped_inserts_ += inserts * (in_mix_until(target_time) - in_mix_until(arrivals_->now()));
     const auto whole = static_cast<std::uint64_t>(std::max(skipped_inserts_, 0.0));
     skipped_inserts_ -= static_cast<double>(whole);
     newest_ += whole;
@@ -249,6 +255,8 @@ void GeneratedWorkload::skip_to(Time target_time) {
     }
   }
   arrivals_->skip_to(target_time);
+  pending_arrival_.reset();
+  extra_.skip_to(target_time);
 }
 
 std::uint32_t GeneratedWorkload::closed_loop_clients() const {

@@ -55,6 +55,7 @@ class GeneratedWorkload final : public Workload, public IdentifiedKeys, public K
 
   bool next(Request& request) override;
   std::string_view needs_every_request() const override;
+  bool can_skip_requests() const override;
   double expected_until(Time end_time) const override;
   /// The request rate over time; for on_off arrivals, bursts and pauses have their mean length.
   std::vector<RatePeriod> rate_periods(Duration run_duration) const override;

@@ -118,10 +118,13 @@ class AnalyticsModel final : public ModelByRows<Analytics, AnalyticsConfig>,
     if (config_.detects_heavy_clients())
       rules.adapts_in = std::max(rules.adapts_in, EventPartitioner::kHeavyClientInterval);
     if (config_.distinct != Distinct::none) {
-      rules.needs_all = "distinct users are counted over the whole run (/analytics/distinct)";
+      rules.need_all_requests(
+          Stretch::whole_run,
+          "distinct users are counted over the whole run (/analytics/distinct)");
     }
     if (has_faults) {
-      rules.needs_all = "consumers lose their state in a crash (/events, /faults)";
+      rules.need_all_requests(Stretch::faults,
+                              "consumers lose their state in a crash (/events, /faults)");
     }
     return rules;
   }

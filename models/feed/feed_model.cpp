@@ -173,7 +173,8 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
     // Typical duration of a fan-out, unless the author has millions of followers.
     const Duration delivery = config_.fan_out == FanOut::read ? 0ms : 200ms;
     rules.effects_last = std::max({rules.effects_last, config_.cache, delivery});
-    if (config_.watch.on) rules.needs_all = "a single post is measured (/feed/watch)";
+    if (config_.watch.on)
+      rules.need_all_requests(Stretch::adaptation, "a single post is measured (/feed/watch)");
     return rules;
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,

@@ -74,6 +74,7 @@ class FrontCache final : public Mitigation {
   static std::optional<Duration> effects_last(const FrontCacheSettings& settings) {
     return settings.keys == CachedKeys::all ? std::optional{settings.ttl} : std::nullopt;
   }
+  static Duration fills_in(const FrontCacheSettings& settings) { return settings.ttl; }
   static Duration adapts_in(const FrontCacheSettings& settings) {
     return std::max(settings.ttl, settings.keys == CachedKeys::hot ? settings.hot.window : 0s);
   }
@@ -175,7 +176,7 @@ class FrontCache final : public Mitigation {
   bool should_cache(const Key& key) {
     if (!hot_) return true;
     const std::uint64_t found = hot_->hot_key_detection_count();
-    const bool hot = hot_->record_and_check_hot(key, simulation_.now());
+    const bool hot = hot_->record_and_check_hot(key, simulation_.time_under_load());
     counters_.hot_requests += hot ? 1 : 0;
     counters_.hot_keys += hot_->hot_key_detection_count() - found;
     return hot;

@@ -255,8 +255,12 @@ class MitigationFactory {
     return 0;
   }
   /// How long a request can affect later ones. nullopt if the mitigation's state depends on all
-  /// requests, so that the run can't be sampled. See SampleRules.
+  /// requests. See SampleRules.
   virtual std::optional<Duration> effects_last() const { return {}; }
+  /// Whether all that it learns from requests is which keys are hot, within adapts_in().
+  virtual bool adapts_only_to_hot_keys() const { return false; }
+  /// See SampleRules::fills_in.
+  virtual Duration fills_in() const { return {}; }
   /// See SampleRules::adapts_in. By default, state that depends on all requests takes a second.
   virtual Duration adapts_in() const {
     return effects_last() ? Duration{0} : Duration{1'000'000'000};
@@ -316,6 +320,16 @@ class MitigationFactoryOf final : public MitigationFactory {
       if (!effects_last()) return settings_.hot.window;
     }
     return MitigationFactory::adapts_in();
+  }
+  bool adapts_only_to_hot_keys() const override {
+    return requires { settings_.hot.window; };
+  }
+  Duration fills_in() const override {
+    if constexpr (requires { Type::fills_in(settings_); }) {
+      return Type::fills_in(settings_);
+    } else {
+      return MitigationFactory::fills_in();
+    }
   }
   std::optional<Duration> effects_last() const override {
     if constexpr (requires { Type::effects_last(settings_); }) {

@@ -233,6 +233,21 @@ Duration MitigationsConfig::max_adaptation_time() const {
   return longest;
 }
 
+Duration MitigationsConfig::max_filling_time() const {
+  Duration longest{0};
+  for (std::size_t i = 0; i < chosen_.size(); ++i)
+    longest = std::max(longest, factories_[i].factory->fills_in());
+  return longest;
+}
+
+bool MitigationsConfig::adapts_only_to_hot_keys() const {
+  for (std::size_t i = 0; i < chosen_.size(); ++i) {
+    const MitigationFactory& factory = *factories_[i].factory;
+    if (!factory.effects_last() && !factory.adapts_only_to_hot_keys()) return false;
+  }
+  return true;
+}
+
 double MitigationsConfig::estimated_memory_bytes(std::uint32_t zone_count, double key_count) const {
   double bytes = 0;
   for (std::size_t i = 0; i < chosen_.size(); ++i)

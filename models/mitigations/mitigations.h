@@ -60,6 +60,10 @@ class MitigationsConfig {
   const CapacityConfig& capacity() const { return capacity_; }
   /// The maximum of MitigationFactory::adapts_in().
   Duration max_adaptation_time() const;
+  /// The maximum of MitigationFactory::fills_in().
+  Duration max_filling_time() const;
+  /// Whether hot-key detection is all that depends on every request.
+  bool adapts_only_to_hot_keys() const;
   /// The maximum of MitigationFactory::effects_last(); nullopt if any mitigation returns nullopt.
   std::optional<Duration> max_effect_duration() const;
   /// Estimated memory use of all mitigations, in bytes.

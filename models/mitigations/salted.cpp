@@ -75,7 +75,7 @@ std::uint32_t Salted::random_salt(const Attempt& attempt, std::size_t key_index,
 bool Salted::record_request_and_check_hot(const Key& key) {
   const bool hot =
       settings_.keys == SaltedKeys::all ||
-      (hot_ ? hot_->record_and_check_hot(key, simulation_.now()) : salt_count(key) > 1);
+      (hot_ ? hot_->record_and_check_hot(key, simulation_.time_under_load()) : salt_count(key) > 1);
   counters_.hot_requests += hot ? 1 : 0;
   return hot;
 }

@@ -126,13 +126,17 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig>,
     rules.effects_last = std::max(rules.effects_last, rules.backlog_delay);
     if (config_.split.on) {
       rules.adapts_in = std::max(rules.adapts_in, config_.split.window);
-      rules.needs_all = "large customers are detected from their orders (/orders/split)";
+      rules.need_all_requests(Stretch::whole_run,
+                              "large customers are detected from their orders (/orders/split)");
     }
     if (config_.partition_by == OrdersBy::time ||
         config_.index_kind(OrdersBy::time) != OrderIndex::local) {
-      rules.needs_all = "queries by time read the orders of the last minutes (/orders)";
+      rules.need_all_requests(Stretch::whole_run,
+                              "queries by time read the orders of the last minutes (/orders)");
     }
-    if (has_faults) rules.needs_all = "a fault may affect any order (/events, /faults)";
+    if (has_faults)
+      rules.need_all_requests(
+          Stretch::failures, "a failed request may leave an order half written (/events, /faults)");
     return rules;
   }
   std::vector<Problem> validate(const ClusterConfig& cluster) const override {

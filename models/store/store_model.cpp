@@ -13,6 +13,7 @@
 #include "models/store/config/replica_choice.h"
 #include "models/store/migration/rebalancer.h"
 #include "models/store/records/collections.h"
+#include "models/store/replication/hinted_handoff.h"
 #include "models/store/shards/shards.h"
 #include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
@@ -24,15 +25,32 @@ namespace shardsim {
 namespace {
 
 /// See Leadership::run_election().
+/// From a leader's failure until its followers' election timeouts begin.
+Duration start_of_election_timeouts(const LeaderConfig& leader, Duration detection) {
+  return std::max(leader.failover == Failover::failure_detection ? detection : Duration{0},
+                  leader.lease - leader.election_timeout_min);
+}
+
+Duration saturated_sum(Duration a, Duration b) { return std::min(a, Duration::max() - b) + b; }
+
 Duration max_failover_time(const ReplicationConfig& replication, Duration detection) {
   if (replication.is_leaderless()) return detection;
   const LeaderConfig& leader = replication.leader;
-  const Duration timers_start =
-      std::max(leader.failover == Failover::failure_detection ? detection : Duration{0},
-               leader.lease - leader.election_timeout_min);
   // Reads of followers wait for the detector under any kind of failover.
-  return std::max(detection, std::min(timers_start, Duration::max() - leader.election_timeout_max) +
-                                 leader.election_timeout_max);
+  return std::max(detection, saturated_sum(start_of_election_timeouts(leader, detection),
+                                           leader.election_timeout_max));
+}
+
+/// A leader without a majority steps down, and an election may need a second round.
+std::vector<FailureTimer> election_timers(const ReplicationConfig& replication,
+                                          Duration detection) {
+  if (replication.is_leaderless()) return {};
+  const LeaderConfig& leader = replication.leader;
+  const Duration start = start_of_election_timeouts(leader, detection);
+  const Duration first_round = saturated_sum(start, leader.election_timeout_max);
+  return {{leader.election_timeout_min, leader.election_timeout_min},
+          {saturated_sum(start, leader.election_timeout_min),
+           saturated_sum(first_round, leader.election_timeout_max)}};
 }
 
 }  // namespace
@@ -85,29 +103,42 @@ std::optional<std::uint32_t> StoreModel::least_replicated_listed_node() const {
   return shard->nodes.front();
 }
 
-std::string StoreModel::describe_why_sampling_is_unsafe(bool has_faults) const {
-  if (!store_.mitigations.max_effect_duration()) {
-    return "a hot-key mitigation adapts to every request (/store/mitigations)";
-  }
-  if (store_.mitigations.limits_capacity())
-    return "capacity limits depend on earlier requests (/store/capacity)";
-  if (store_.limits.key_rate_limit.per_second > 0)
-    return "a rate limit depends on earlier requests (/store/limits/key_rate_limit)";
-  if (store_.rebalance.is_periodic()) {
-    return "the measured load triggers moves, splits or merges (/store/rebalance)";
-  }
+SampleRules StoreModel::store_time_sampling_rules(bool has_faults) const {
   const ReplicationConfig& replication = store_.replication;
-  // Without hints, a recovered node stays stale until later requests repair it, and time sampling
-  // skips many of those requests. That matters only if reads can observe the staleness.
-  const RepairConfig& repair = replication.repair;
-  const bool reads_notice =
-      repair.read_repair || repair.has_anti_entropy || replication.has_regional_level() ||
+  const bool may_read_too_few =
+      replication.has_regional_level() ||
       replication.read_quorum + replication.write_quorum <= replication.replicas;
-  if (has_faults && replication.is_leaderless() && !repair.hinted_handoff && reads_notice) {
-    return "later requests repair the writes that a node missed "
-           "(/store/replication/hinted_handoff)";
+  SampleRules rules{.effects_last = store_.mitigations.max_effect_duration().value_or(Duration{0}),
+                    .adapts_in = store_.mitigations.max_adaptation_time(),
+                    .fills_in = store_.mitigations.max_filling_time(),
+                    .failure_timers = election_timers(replication, detection_delay_),
+                    .acknowledges_before_replicating =
+                        !replication.is_leaderless() && !replication.commits_on_majority() &&
+                        replication.leader.commit == PrimaryCommit::none,
+                    .shows_missed_writes = replication.any_replica_serves_reads() &&
+                                           (!replication.is_leaderless() || may_read_too_few)};
+  if (replication.is_leaderless() && replication.repair.hinted_handoff) {
+    // The writes that go to a failed node until its detection leave their hints late.
+    for (const Duration from : {Duration{0}, detection_delay_})
+      rules.failure_timers.push_back({from, saturated_sum(from, HintedHandoff::kWriteTimeout)});
   }
-  return {};
+  if (const std::optional<Duration> after = store_.rebalance.replace_after)
+    rules.failure_timers.push_back({*after, *after});
+  const auto need = [&rules](bool applies, Stretch stretch, std::string_view why) {
+    if (applies) rules.need_all_requests(stretch, why);
+  };
+  need(has_faults && replication.is_leaderless() && replication.repair.has_anti_entropy,
+       Stretch::faults, "anti-entropy repairs each write that a node missed (/store/replication)");
+  need(!store_.mitigations.max_effect_duration(),
+       store_.mitigations.adapts_only_to_hot_keys() ? Stretch::adaptation : Stretch::whole_run,
+       "a hot-key mitigation adapts to every request (/store/mitigations)");
+  need(store_.mitigations.limits_capacity(), Stretch::whole_run,
+       "capacity limits depend on earlier requests (/store/capacity)");
+  need(store_.limits.key_rate_limit.per_second > 0, Stretch::whole_run,
+       "a rate limit depends on earlier requests (/store/limits/key_rate_limit)");
+  need(store_.rebalance.is_periodic(), Stretch::whole_run,
+       "the measured load triggers moves, splits or merges (/store/rebalance)");
+  return rules;
 }
 
 SystemSize StoreModel::size_of_tables(double tables, const ClusterConfig& cluster,

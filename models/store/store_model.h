@@ -94,12 +94,7 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   SystemSize size_of_tables(double tables, const ClusterConfig& cluster, const Workload& workload,
                             Duration duration) const;
   /// When the store lets a long run be simulated in samples; a system adds its own rules.
-  SampleRules store_time_sampling_rules(bool has_faults) const {
-    return {.needs_all = describe_why_sampling_is_unsafe(has_faults),
-            .effects_last = store_.mitigations.max_effect_duration().value_or(Duration{0}),
-            .adapts_in = store_.mitigations.max_adaptation_time(),
-            .replaces_after = store_.rebalance.replace_after.value_or(Duration{0})};
-  }
+  SampleRules store_time_sampling_rules(bool has_faults) const;
   /// Rejects the key scheme and shard list of `kv_store`, for systems that build their own keys.
   /// `records` names these, as in "orders".
   void reject_key_layout_settings(Fields& settings, std::string_view system,
@@ -119,7 +114,6 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
 
  private:
   std::vector<CandidateChange> mitigation_changes(const ClusterConfig& cluster) const;
-  std::string describe_why_sampling_is_unsafe(bool has_faults) const;
   std::vector<CapacityUse> capacity_uses(const Workload& workload) const;
   std::vector<LimitUse> usage_of_all_limits(const Workload& workload) const;
   std::vector<Problem> limit_warnings(const Workload& workload) const;

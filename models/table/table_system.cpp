@@ -117,13 +117,17 @@ class TableSystemModel final : public StoreModel,
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
     if (has_faults && has_several_tables())
-      rules.needs_all = "a fault may affect any transaction (/events, /faults)";
+      rules.need_all_requests(Stretch::failures,
+                              "a failed request may leave a transaction open (/events, /faults)");
     if (global_index_count() > 0) {
       rules.effects_last = std::max(rules.effects_last, config_.outbox_interval);
       rules.backlog_delay = config_.outbox_interval;
-      if (has_faults) rules.needs_all = "a fault may delay any index write (/events, /faults)";
+      if (has_faults)
+        rules.need_all_requests(Stretch::failures,
+                                "a failed request may leave an index behind (/events, /faults)");
     }
-    if (has_time_ordered_key()) rules.needs_all = "a key grows with each insert (/table)";
+    if (has_time_ordered_key())
+      rules.need_all_requests(Stretch::whole_run, "a key grows with each insert (/table)");
     return rules;
   }
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,

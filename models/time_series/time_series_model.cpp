@@ -120,17 +120,23 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
     if (!config_.has_sealed_blocks()) {
-      rules.needs_all = "expired points are purged continuously (/time_series/blocks)";
+      rules.need_all_requests(Stretch::whole_run,
+                              "expired points are purged continuously (/time_series/blocks)");
       // Long enough for a growing lag of the purge to show.
       rules.effects_last = std::max<Duration>(rules.effects_last, 1s);
     }
     if (config_.series_per_core > 0)
-      rules.needs_all = "active series take CPU time continuously (/time_series/series_per_core)";
+      rules.need_all_requests(
+          Stretch::whole_run,
+          "active series take CPU time continuously (/time_series/series_per_core)");
     if (config_.late_share > 0) {
-      rules.needs_all = "late points are merged later (/time_series/late_share)";
+      rules.need_all_requests(Stretch::whole_run,
+                              "late points are merged later (/time_series/late_share)");
     }
     if (config_.is_partitioned_by_window()) {
-      rules.needs_all = "each device's first write in a window counts (/time_series/partition_by)";
+      rules.need_all_requests(
+          Stretch::whole_run,
+          "each device's first write in a window counts (/time_series/partition_by)");
     }
     return rules;
   }

@@ -144,8 +144,11 @@ class VideoModel final : public ModelByRows<VideoService, VideoConfig>,
       if (config_.is_index_asynchronous(by)) rules.backlog_delay = config_.outbox_interval;
     }
     rules.effects_last = std::max(rules.effects_last, rules.backlog_delay);
-    if (config_.rising.on) rules.needs_all = "a creator becomes popular (/video/rising)";
-    if (has_faults) rules.needs_all = "a fault may affect any video (/events, /faults)";
+    if (config_.rising.on)
+      rules.need_all_requests(Stretch::adaptation, "a creator becomes popular (/video/rising)");
+    if (has_faults)
+      rules.need_all_requests(Stretch::failures,
+                              "a failed request may leave a video half written (/events, /faults)");
     return rules;
   }
 

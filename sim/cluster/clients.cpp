@@ -33,8 +33,8 @@ TimeoutList& Hedges::timeout_list_for(Duration wait) {
 
 AttemptBudget& Hedges::hedge_budget(ZoneId zone) {
   while (budgets_.size() <= zone.index()) {
-    budgets_.emplace_back(
-        AttemptBudget::Setup{.share = config_.at_most_extra, .minimum_per_s = 0, .window = 10s});
+    budgets_.emplace_back(AttemptBudget::Setup{
+        .share = config_.at_most_extra, .minimum_per_s = 0, .window = kBudgetWindow});
   }
   return budgets_[zone.index()];
 }
@@ -121,6 +121,7 @@ Process Clients::run_open_loop(Time stop_sending_at) {
   // Draws one request ahead, so that the memory that a request reads can be prefetched in two
   // stages.
   Request after{};
+  const std::uint32_t pauses = pauses_;
   bool more = draw_and_prefetch_request(after);
   while (more && after.intended_start < stop_sending_at && !is_stopped_) {
     const Request request = after;
@@ -128,6 +129,7 @@ Process Clients::run_open_loop(Time stop_sending_at) {
     more = draw_and_prefetch_request(after);
     if (request.intended_start > simulation_.now()) {
       co_await simulation_.until(request.intended_start);
+      if (pauses != pauses_) co_return;
     }
     start_request(request, {});
   }

@@ -86,6 +86,8 @@ class AttemptBudget {
 /// between a first attempt and its hedge.
 class Hedges {
  public:
+  static constexpr Duration kBudgetWindow{10'000'000'000};
+
   /// `longest` is the upper bound of the hedge delay: the client's timeout for one attempt.
   Hedges(Simulation& simulation, const HedgeConfig& config, Duration longest);
 
@@ -183,6 +185,8 @@ class Clients {
   /// Starts the clients; they send no new request at or after `stop_sending_at`.
   void start(Time stop_sending_at);
   void stop_open_loop() { is_stopped_ = true; }
+  /// Ends the open loop at once, so that start() can begin another.
+  void pause() { ++pauses_; }
   ClientCounters counters() const;
   LoadCounters load_counters() { return view_struct_as_load_counters(counters_); }
   /// Enters all requests into `waits`. Call it before start().
@@ -244,6 +248,7 @@ class Clients {
   Simulation& simulation_;
   System& system_;
   bool is_stopped_{};
+  std::uint32_t pauses_{};
   Workload& workload_;
   ClientConfig config_;
   RandomStream backoff_random_;

@@ -19,7 +19,6 @@ SkippedLoad::Values SkippedLoad::snapshot_counter_values(
 
 void SkippedLoad::end_sample(const std::vector<LoadCounters>& counters) {
   from_ = snapshot_counter_values(counters);
-  passed_ = 0;
   grown_ = from_;
   for (std::size_t i = 0; i < grown_.size(); ++i) {
     for (std::size_t c = 0; c < grown_[i].size(); ++c) {
@@ -31,7 +30,6 @@ void SkippedLoad::end_sample(const std::vector<LoadCounters>& counters) {
 
 void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters,
                               double skipped_to_sampled_ratio) {
-  const double more = skipped_to_sampled_ratio - passed_;
   for (std::size_t i = 0; i < std::min(counters.size(), from_.size()); ++i) {
     const std::size_t n = std::min(counters[i].size() / sizeof(std::int64_t),
                                    std::min(from_[i].size(), grown_[i].size()));
@@ -44,17 +42,11 @@ void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters,
       std::int64_t value{};
       std::memcpy(&value, at, sizeof value);
       const std::int64_t expected =
-          from_[i][c] + std::llround(static_cast<double>(grown_[i][c]) * more);
+          from_[i][c] + std::llround(static_cast<double>(grown_[i][c]) * skipped_to_sampled_ratio);
       if (negative ? expected >= value : expected <= value) continue;
       std::memcpy(at, &expected, sizeof expected);
     }
   }
-}
-
-void SkippedLoad::reset_counter_baseline(const std::vector<LoadCounters>& counters,
-                                         double skipped_to_sampled_ratio) {
-  from_ = snapshot_counter_values(counters);
-  passed_ = skipped_to_sampled_ratio;
 }
 
 }  // namespace shardsim

@@ -119,6 +119,15 @@ LoadCounters view_struct_as_load_counters(Counters& c) {
   return std::as_writable_bytes(std::span{&c, 1});
 }
 
+/// State that requests change and that is no counter, so that a component advances it itself while
+/// a sampled run skips time.
+struct SkippedState {
+  std::function<void()> begin_sample{};
+  std::function<void()> end_sample{};
+  /// Gets the requests skipped since the sample: as a multiple of its own, and their number.
+  std::function<void(double ratio, double requests)> extrapolate{};
+};
+
 /// Registry of a run's counters. A component registers its counters on construction, as in
 /// `cluster.counters().add(counts_.placed)`. They are then reset when the warm-up ends and
 /// extrapolated over the time that a sampled run skips.
@@ -140,6 +149,9 @@ class RunCounters {
     warmup_callbacks_.push_back(std::move(callback));
   }
 
+  void add_skipped_state(SkippedState state) { skipped_states_.push_back(std::move(state)); }
+  std::span<const SkippedState> skipped_states() const { return skipped_states_; }
+
   /// All load-dependent counters, in registration order.
   std::vector<LoadCounters> load_dependent_counters() const {
     std::vector<LoadCounters> all;
@@ -153,6 +165,7 @@ class RunCounters {
  private:
   std::vector<std::function<LoadCounters()>> growing_;
   std::vector<std::function<void()>> warmup_callbacks_;
+  std::vector<SkippedState> skipped_states_;
 };
 
 /// Extrapolates counters over the time that a sampled run skips, at the rate of the last sample.
@@ -171,9 +184,6 @@ class SkippedLoad {
   /// Advances the counters during skipped time. `skipped_to_sampled_ratio` is the number of
   /// requests skipped so far, as a multiple of the last sample's requests.
   void extrapolate(const std::vector<LoadCounters>& counters, double skipped_to_sampled_ratio);
-  /// Takes a new baseline after some counters were reset.
-  void reset_counter_baseline(const std::vector<LoadCounters>& counters,
-                              double skipped_to_sampled_ratio);
 
  private:
   using Values = std::vector<std::vector<std::int64_t>>;
@@ -181,8 +191,7 @@ class SkippedLoad {
 
   Values before_;  ///< counter values at the start of the sample
   Values grown_;   ///< increase of each counter during the sample
-  Values from_;  ///< baseline: values at the end of the sample or the last reset_counter_baseline()
-  double passed_{};  ///< skipped requests at the baseline, in multiples of a sample
+  Values from_;    ///< counter values at the end of the sample
 };
 
 }  // namespace shardsim

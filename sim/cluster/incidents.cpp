@@ -1,7 +1,6 @@
 #include "sim/cluster/incidents.h"
 
 #include <algorithm>
-#include <chrono>
 #include <cmath>
 #include <utility>
 
@@ -160,9 +159,8 @@ Process Incidents::run_scheduled_event(const EventConfig* event) {
 }
 
 Process Incidents::restart_in_turn(const EventConfig* event) {
-  constexpr Duration kMaxDrainTime = std::chrono::seconds{1};
   const Duration downtime = event->lasting.value_or(Duration{0});
-  const Duration drain_time = std::min(kMaxDrainTime, downtime / 2);
+  const Duration drain_time = drain_time_of_restart(downtime);
   for (std::size_t turn = 0; turn < event->restarted.size(); ++turn) {
     const NodeId node{event->restarted[turn]};
     co_await simulation().until(kStart + event->time_of_restart(turn));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -10,6 +11,7 @@
 #include "sim/cluster/fault_config.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
+#include "sim/engine/time_span.h"
 
 namespace shardsim {
 
@@ -33,12 +35,6 @@ struct IncidentTally {
   OpenTally losses{};
   std::uint64_t outages{};     ///< rack, zone and region outages
   std::uint64_t disks_lost{};  ///< disks that were lost in a crash
-};
-
-/// An interval of simulated time.
-struct TimeSpan {
-  Time from{};
-  Time to{};
 };
 
 /// Precomputes the intervals of a run's random faults from the same draws that the run uses. For an
@@ -70,6 +66,10 @@ class Incidents {
 
   Simulation& simulation() { return cluster_.simulation(); }
   void start();
+  /// From the start of a planned restart until the node stops.
+  static Duration drain_time_of_restart(Duration downtime) {
+    return std::min<Duration>(std::chrono::seconds{1}, downtime / 2);
+  }
   /// Adds nodes to the cluster with the next unused ids. Random faults apply to them from now on.
   std::vector<NodeId> add_nodes(std::uint32_t node_count, std::uint32_t vacated = 0);
   /// Starts decommissioning: the nodes migrate their data away and then leave the cluster.

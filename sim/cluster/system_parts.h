@@ -86,12 +86,28 @@ struct SystemSize {
   std::optional<double> latency_pairs{};
 };
 
+/// The stretches of a run in which something needs every request. Each includes those before it.
+enum class Stretch : std::uint8_t {
+  adaptation,  ///< after the start and each change of the load, until the system has adapted
+  failures,    ///< while requests fail
+  faults,      ///< while a fault lasts
+  after_first_fault,
+  whole_run
+};
+
+/// The time after a node's failure in which a timer of the system expires.
+struct FailureTimer {
+  Duration earliest{};
+  Duration latest{};
+};
+
 /// A system's constraints on sampled runs, which skip the time between samples. Counters are
 /// extrapolated through Cluster::counters(), and System::recovering() prevents skipping.
 struct SampleRules {
-  /// The reason why sampling is impossible, with the responsible setting, as in "… (/video)". Empty
-  /// if sampling is allowed.
+  /// Why every request must be simulated in `needed_in`, with the responsible setting, as in "…
+  /// (/video)". Empty if no request depends on much earlier ones.
   std::string needs_all{};
+  Stretch needed_in{Stretch::whole_run};
   /// How long a request affects other work after its reply, as by asynchronous writes or caching.
   /// Each sample starts its requests this much earlier.
   Duration effects_last{};
@@ -100,10 +116,23 @@ struct SampleRules {
   Duration rhythm{};
   /// How long after the start the system needs to adapt to the load, as by detecting hot keys.
   Duration adapts_in{};
-  /// How long after its failure a node is replaced, which is a cluster event; 0: never.
-  Duration replaces_after{};
+  /// How long a cache needs to fill, even if it adapts and so has no `effects_last`.
+  Duration fills_in{};
+  /// Elections and the replacement of a node, which change the cluster.
+  std::vector<FailureTimer> failure_timers{};
+  bool acknowledges_before_replicating{};
+  /// Whether a read can return what a replica has after it has missed writes.
+  bool shows_missed_writes{};
   /// How long background work waits for its batch, so that a backlog rises even at a low load.
   Duration backlog_delay{};
+
+  /// Keeps the widest stretch, with its reason.
+  void need_all_requests(Stretch stretch, std::string_view why) {
+    if (why.empty() || (!needs_all.empty() && stretch < needed_in)) return;
+    needs_all = why;
+    needed_in = stretch;
+  }
+  bool needs_all_in(Stretch stretch) const { return !needs_all.empty() && needed_in >= stretch; }
 };
 
 /// What can be estimated before a run, for `check`, sampling and warnings.

@@ -102,10 +102,12 @@ class Workload {
   /// can't be read.
   virtual bool next(Request& request) = 0;
 
-  /// The reason why the workload cannot be sampled; empty if a run may skip time with skip_to().
+  /// Why a short sample may not stand for the whole run; empty if it does.
   virtual std::string_view needs_every_request() const {
     return "this workload can't leave out requests";
   }
+  /// Whether a run may skip_to() a later time between the changes that the workload declares.
+  virtual bool can_skip_requests() const { return needs_every_request().empty(); }
   /// The expected number of requests before `end_time`, for sampled runs.
   virtual double expected_until(Time end_time) const {
     return mean_rate().per_second * seconds(end_time - kStart);
@@ -228,6 +230,7 @@ class DerivedWorkload : public Workload {
     shape(request);
   }
   std::string_view needs_every_request() const override { return base_->needs_every_request(); }
+  bool can_skip_requests() const override { return base_->can_skip_requests(); }
   double expected_until(Time end_time) const override { return base_->expected_until(end_time); }
   void skip_to(Time resume_time) override { base_->skip_to(resume_time); }
   std::vector<RatePeriod> rate_periods(Duration run_duration) const override {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <coroutine>
 #include <cstdint>
 #include <memory>
@@ -96,6 +97,14 @@ class Simulation {
   bool is_shutting_down() const { return ending_; }
 
   Time now() const { return now_; }
+  /// A clock that stands still while a sampled run sends no requests. State that requests build up
+  /// in windows of time follows it, so that it survives a skip.
+  Time time_under_load() const { return std::min(now_, load_paused_at_) - without_load_; }
+  void pause_load() { load_paused_at_ = now_; }
+  void resume_load() {
+    without_load_ += now_ - std::min(now_, load_paused_at_);
+    load_paused_at_ = kNever;
+  }
   /// Internal: where components report their raw events; null unless a test checks the metrics.
   RunHistory* history() const { return history_; }
   void set_history(RunHistory* history) { history_ = history; }
@@ -170,6 +179,8 @@ class Simulation {
   // destroyed.
   std::vector<std::unique_ptr<TimeoutList>> timeouts_;
   FramePool frames_;
+  Time load_paused_at_{kNever};
+  Duration without_load_{};
 };
 
 }  // namespace shardsim

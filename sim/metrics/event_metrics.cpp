@@ -131,6 +131,15 @@ void describe_events(const RunEvents& run, MetricSink& sink) {
             run.before.has_value(), "before",
             "The time from the warm-up to the first event; present only if it has requests.",
             [&] { describe_time_between_events(run.before.value_or(EventMetrics{}), sink); });
+        sink.object_if(!run.skipped.from_s.empty(), "skipped",
+                       "Steady stretches in which no request was simulated; present only if there "
+                       "are any.",
+                       [&] {
+                         sink.number("time_fraction", run.skipped.share,
+                                     "Their share of the run's time.", kFraction);
+                         sink.numbers("from_s", run.skipped.from_s, "When each begins.");
+                         sink.numbers("to_s", run.skipped.to_s, "When each ends.");
+                       });
       });
 }
 
@@ -141,6 +150,11 @@ RunEvents events_of(const nlohmann::ordered_json& metrics) {
     run.events.push_back(event_from_json(event));
   if (metrics["recovery"].contains("before"))
     run.before = event_from_json(metrics["recovery"]["before"]);
+  if (const auto skipped = metrics["recovery"].find("skipped");
+      skipped != metrics["recovery"].end())
+    run.skipped = {skipped->value("from_s", std::vector<double>{}),
+                   skipped->value("to_s", std::vector<double>{}),
+                   skipped->value("time_fraction", 0.0)};
   return run;
 }
 

@@ -34,10 +34,18 @@ struct EventMetrics {
   double later_miss_s{kUnknown};  ///< since the start of the run
 };
 
+/// The steady stretches that a sampled run has not simulated.
+struct SkippedTime {
+  std::vector<double> from_s{};
+  std::vector<double> to_s{};
+  double share{};  ///< of the run's time
+};
+
 struct RunEvents {
   std::optional<EventMetrics> before{};  ///< from the warm-up to the first event
   std::vector<EventMetrics> events{};
   std::optional<double> shift_at_s{};  ///< see SystemReport::load_shift
+  SkippedTime skipped{};
 
   /// The event with the longest recovery, and then the worst p99. There must be one.
   const EventMetrics& worst() const;

@@ -282,12 +282,34 @@ Recorder::Sample Recorder::end_sample_and_take_counts(Time now) {
   return sample;
 }
 
-void Recorder::install_extrapolated_totals(Sample weighted_totals,
-                                           const SimulatedPartOf& simulated_share_between) {
+Recorder::Sample Recorder::take_ended_requests(Time now) {
+  update_in_flight_integral(std::max(now, integrated_until_), 0);
+  check_invariants();
+  Sample sample{.operations = std::vector<OperationRecord>(operations_.size()),
+                .requests = wait_sampler_.take()};
+  sample.operations.swap(operations_);
+  std::uint64_t latencies_ns = 0;
+  for (std::size_t i = 0; i < operations_.size(); ++i) {
+    OperationRecord& ended = sample.operations[i];
+    operations_[i].offered = ended.in_flight();
+    ended.offered -= operations_[i].offered;
+    std::swap(operations_[i].open, ended.open);
+    latencies_ns += ended.latency.sum_ns() + ended.failed_ns;
+  }
+  sample.in_system_ns = static_cast<double>(latencies_ns);
+  time_in_system_ns_ -= latencies_ns;
+  starts_ns_ -= std::exchange(ended_starts_ns_, 0);
+  return sample;
+}
+
+void Recorder::install_extrapolated_totals(Sample weighted_totals) {
   operations_ = std::move(weighted_totals.operations);
   sampled_requests_ = std::move(weighted_totals.requests);
   time_in_system_ns_ = static_cast<Wide>(weighted_totals.in_system_ns);
   integrated_until_ = end_;
+}
+
+void Recorder::extrapolate_over_time(const SimulatedPartOf& simulated_share_between) {
   timeline_.extrapolate(simulated_share_between);
   heatmap_.extrapolate(simulated_share_between);
 }

@@ -203,10 +203,12 @@ class Recorder final : public RequestLog {
   /// Ends a sample, checks the same invariants as finish_recording(), and returns the sample's
   /// counts.
   Sample end_sample_and_take_counts(Time now);
-  /// After finish_recording() in a sampled run: installs `weighted_totals`, the weighted sum of all
-  /// samples, and extrapolates the timeline and the heat map.
-  void install_extrapolated_totals(Sample weighted_totals,
-                                   const SimulatedPartOf& simulated_share_between);
+  /// Returns the counts of the requests that have ended. The sample goes on with the others.
+  Sample take_ended_requests(Time now);
+  /// After finish_recording() in a sampled run: installs the weighted sum of all samples.
+  void install_extrapolated_totals(Sample weighted_totals);
+  /// After finish_recording(): adds the skipped requests to the timeline and the heat map.
+  void extrapolate_over_time(const SimulatedPartOf& simulated_share_between);
 
   /// Ends the run with a last tick at `end`. Aborts unless offered = completed + failed + in
   /// flight, and unless Little's law holds exactly: the integral of the number of requests in the

@@ -38,6 +38,7 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
   WeightedSample& one = samples_.emplace_back();
   one.snapshots = std::move(snapshots);
   one.weight = weight;
+  one.stretch = stretch_;
   one.busy_ns = busy_ns;
   all_.in_system_ns += sample.in_system_ns * weight;
   add_weighted_sample(all_.requests, sample.requests, weight);
@@ -69,28 +70,39 @@ template <class Value>
 std::optional<double> Samples::standard_error(const Value& value_of_sample) const {
   double squares = 0;
   std::size_t differences = 0;
-  std::optional<double> before;
+  std::size_t count = 0;
+  double before = 0;
+  std::optional<std::size_t> stretch;
   for (const WeightedSample& one : samples_) {
     // A fully simulated span has no sampling error.
     if (one.weight <= 1 || !one.snapshots.empty()) continue;
     const double finite_population_correction = std::sqrt(1 - 1 / one.weight);
     const double value = finite_population_correction * one.weight * value_of_sample(one);
-    if (before) {
-      squares += (value - *before) * (value - *before);
+    if (stretch == one.stretch) {
+      squares += (value - before) * (value - before);
       ++differences;
     }
     before = value;
+    stretch = one.stretch;
+    ++count;
   }
-  if (!before) return 0.0;
+  if (count == 0) return 0.0;
   if (differences == 0) return std::nullopt;
-  const auto n = static_cast<double>(differences);
-  return std::sqrt(squares / 2 * (n + 1) / n);
+  return std::sqrt(squares / 2 * static_cast<double>(count) / static_cast<double>(differences));
 }
 
 template <class Value>
 double Samples::variance_of_fully_simulated_spans(const Value& value_of) const {
   double all = 0;
+  const WeightedSample* previous = nullptr;
   for (const WeightedSample& one : samples_) {
+    // The parts of a stretch that is simulated until it is steady are its segments.
+    if (previous != nullptr && previous->stretch == one.stretch && previous->weight <= 1 &&
+        one.weight <= 1 && previous->snapshots.empty() && one.snapshots.empty()) {
+      const double difference = value_of(one.operations) - value_of(previous->operations);
+      all += difference * difference;
+    }
+    previous = &one;
     const std::size_t parts = one.snapshots.size() < 3 ? 0 : one.snapshots.size() - 1;
     double squares = 0;
     for (std::size_t i = 2; i <= parts; ++i) {

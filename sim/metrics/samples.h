@@ -41,6 +41,10 @@ class Samples {
   void add(Recorder::Sample sample, double weight, double busy_ns,
            std::vector<Snapshot> snapshots = {});
 
+  /// Says that the cluster or the load changes, so that later samples are not compared with earlier
+  /// ones.
+  void begin_stretch() { ++stretch_; }
+
   std::size_t count() const { return samples_.size(); }
   /// The unweighted number of requests in all samples.
   std::uint64_t unweighted_request_count() const { return requests_; }
@@ -69,6 +73,7 @@ class Samples {
  private:
   struct WeightedSample {
     double weight{};
+    std::size_t stretch{};
     double busy_ns{};
     Snapshot operations;
     std::vector<Snapshot> snapshots;
@@ -87,6 +92,7 @@ class Samples {
   std::vector<WeightedSample> samples_;
   Recorder::Sample all_;
   std::uint64_t requests_{};
+  std::size_t stretch_{};
 };
 
 }  // namespace shardsim

@@ -100,11 +100,12 @@ void Timeline::extrapolate(const SimulatedPartOf& simulated_share_between) {
       Cell& c = cells_[row * operations_ + o];
       const std::uint64_t more_in_flight = c.offered - c.ended;
       const std::uint64_t unfinished = c.unfinished();
-      const double expected = part.times > 0 ? 0 : part.requests * offered[o] / all;
-      const auto completed = static_cast<double>(c.completed) * part.times + expected;
-      c.completed = static_cast<std::uint64_t>(std::llround(completed));
-      c.failed = static_cast<std::uint64_t>(
-          std::llround(static_cast<double>(c.failed) * std::max(part.times, 1.0)));
+      const double skipped = part.times > 0
+                                 ? static_cast<double>(c.offered) * std::max(part.times - 1, 0.0)
+                                 : part.requests * offered[o] / all;
+      c.completed +=
+          static_cast<std::uint64_t>(std::llround(skipped * (1 - part.skipped_error_rate)));
+      c.failed += static_cast<std::uint64_t>(std::llround(skipped * part.skipped_error_rate));
       c.offered = c.completed + c.failed + unfinished;
       c.ended = c.offered - more_in_flight;
     }

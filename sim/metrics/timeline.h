@@ -18,6 +18,7 @@ namespace shardsim {
 struct SimulatedPart {
   double times{};     ///< total / simulated requests; 0 if nothing was simulated
   double requests{};  ///< expected total number of requests
+  double skipped_error_rate{};
 };
 using SimulatedPartOf = std::function<SimulatedPart(Time from, Time to)>;
 
@@ -64,8 +65,8 @@ class Timeline {
   void record_moved_data(Time at, Bytes size) { utilizations_[row_for_time(at)].moved += size; }
   void record_cache_reads(Time at, const CacheReads& reads);
 
-  /// Scales the counts of a sampled run up to the full run. A row that was skipped entirely gets
-  /// the expected request count and no latencies. In-flight counts are preserved.
+  /// Adds the requests that a sampled run has skipped. A row that was skipped entirely gets the
+  /// expected counts and no latencies. In-flight counts are preserved.
   void extrapolate(const SimulatedPartOf& simulated_share_between);
 
   Duration interval_duration() const { return interval_; }

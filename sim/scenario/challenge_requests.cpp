@@ -5,6 +5,7 @@
 #include "sim/cluster/attempt.h"
 #include "sim/metrics/design_checks.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/scenario/sample_log.h"
 
 namespace shardsim {
 
@@ -60,6 +61,13 @@ void ChallengeRequests::finished(const Attempt& last_attempt, const Reply& reply
     if (reply.is_success()) own.latency.add(end - start);
   }
   if (&count != &after_) next_.finished(last_attempt, reply, end);
+}
+
+void ChallengeRequests::add(const SkippedRequests& skipped) {
+  const RequestTally requests =
+      skipped.sample.all().scaled(skipped.multiple_of_sample(skipped.span));
+  before_ += {.started = static_cast<std::uint64_t>(requests.started()),
+              .failed = static_cast<std::uint64_t>(requests.failed())};
 }
 
 std::size_t ChallengeRequests::part_at(Time time) const {

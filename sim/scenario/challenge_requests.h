@@ -12,6 +12,8 @@
 
 namespace shardsim {
 
+struct SkippedRequests;
+
 /// Counts a challenge's requests by their start: in the time to adapt, and in equal parts of the
 /// window. Passes on to another log all but the requests that start after the window.
 class ChallengeRequests final : public RequestLog {
@@ -41,6 +43,8 @@ class ChallengeRequests final : public RequestLog {
 
   void offered(const Request& request) override;
   void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
+  /// They must lie in the time to adapt.
+  void add(const SkippedRequests& skipped);
 
   const std::vector<OfOperation>& by_operation() const { return by_operation_; }
   /// The open batch requests: all, and those that started before the middle of the window.

@@ -31,6 +31,7 @@ class ChallengeWatch final : public WindowWatch {
   WindowTraits traits() const override;
   RequestLog& request_log() override { return requests_; }
   Time end_of_load() const override { return kStart + end_of_load_; }
+  void add(const SkippedRequests& skipped) override { requests_.add(skipped); }
   void open_window(const System& system) override;
   Duration next_look() const override { return now_ + time_to_next_look(); }
   void observe(RunProgress progress) override;

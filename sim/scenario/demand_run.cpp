@@ -155,6 +155,15 @@ void DemandRun::send_mix_until(Duration time) {
   simulation_.run_until(std::min(kStart + time, end_));
 }
 
+void DemandRun::skip_mix_until(Duration time) {
+  clients_->pause();
+  simulation_.pause_load();
+  send_mix_until(time);
+  simulation_.resume_load();
+  workload_->skip_to(simulation_.now());
+  clients_->start(end_);
+}
+
 double DemandRun::send_class(std::size_t request_class, double count, double max_events) {
   source_->chosen_class = request_class;
   source_->max_drawn = sent_ + count;

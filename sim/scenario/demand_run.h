@@ -38,6 +38,8 @@ class DemandRun final : private RequestLog {
   bool send_mix(double count);
   /// Continues the mix until this time since the start, or its end.
   void send_mix_until(Duration time);
+  /// Sends nothing until then, while events go on.
+  void skip_mix_until(Duration time);
   bool has_more_requests() const;
   /// When the mix ends at the latest; nullopt if it does not.
   std::optional<Duration> length() const;

@@ -6,6 +6,7 @@
 
 #include "sim/cluster/wait_log.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/scenario/sample_log.h"
 
 namespace shardsim {
 
@@ -18,7 +19,7 @@ constexpr std::int64_t kIntervalsPerElapsedTime = 20;
 
 void RequestTally::complete_open(Duration age) {
   const std::uint64_t open = started_ - failed_ - completed_;
-  latencies_[bucket_of(age)] += static_cast<std::uint32_t>(open);
+  latencies_[bucket_of(age)] += open;
   completed_ += open;
 }
 
@@ -29,6 +30,23 @@ RequestTally& RequestTally::operator+=(const RequestTally& other) {
   completed_ += other.completed_;
   for (std::size_t i = 0; i < latencies_.size(); ++i) latencies_[i] += other.latencies_[i];
   return *this;
+}
+
+RequestTally RequestTally::scaled(double factor) const {
+  const auto scale = [factor](std::uint64_t count) {
+    return static_cast<std::uint64_t>(std::llround(factor * static_cast<double>(count)));
+  };
+  RequestTally tally;
+  tally.failed_ = scale(failed_);
+  // Rounding each bucket by itself would lose a thin tail.
+  std::uint64_t slower = 0;
+  for (std::size_t i = latencies_.size(); i-- > 0;) {
+    slower += latencies_[i];
+    tally.latencies_[i] = scale(slower) - tally.completed_;
+    tally.completed_ = scale(slower);
+  }
+  tally.started_ = tally.failed_ + tally.completed_;
+  return tally;
 }
 
 double RequestTally::percentile_us(double quantile, double min_requests) const {
@@ -42,7 +60,8 @@ double RequestTally::percentile_us(double quantile, double min_requests) const {
     if (rank > latencies_[i]) continue;
     const double low = microseconds(latency_buckets::min_latency_of(i * kMerged));
     const double high = microseconds(latency_buckets::min_latency_of((i + 1) * kMerged));
-    return low + (high - low) * (static_cast<double>(rank) - 0.5) / latencies_[i];
+    return low +
+           (high - low) * (static_cast<double>(rank) - 0.5) / static_cast<double>(latencies_[i]);
   }
   return kInfinite;
 }
@@ -99,6 +118,28 @@ void EventIntervals::finished(const Attempt& last_attempt, const Reply& reply, T
   const Time cause = waits_.begin_of_cause(last_attempt, reply.failure);
   ++caused_errors_[intervals_[cause == start ? *interval : interval_at(cause).value_or(*interval)]
                        .phase];
+}
+
+void EventIntervals::add(const SkippedRequests& skipped) {
+  const auto index_of = [this](auto interval) {
+    return static_cast<std::size_t>(interval - intervals_.begin());
+  };
+  const auto first_that_ends_after = [&](Time time) {
+    return index_of(std::ranges::upper_bound(intervals_, time - kStart, {}, &Interval::end));
+  };
+  const TimeSpan sample = skipped.sample.span;
+  for (std::size_t i = first_that_ends_after(skipped.span.from);
+       i < intervals_.size() && kStart + intervals_[i].start < skipped.span.to; ++i) {
+    intervals_[i].first_of_sample =
+        index_of(std::ranges::lower_bound(intervals_, sample.from - kStart, {}, &Interval::start));
+    intervals_[i].end_of_sample = first_that_ends_after(sample.to);
+    const double factor =
+        skipped.multiple_of_sample({kStart + intervals_[i].start, kStart + intervals_[i].end});
+    for (std::size_t op = 0; op < operations_; ++op)
+      tallies_[i * operations_ + op] += skipped.sample.by_operation[op].scaled(factor);
+    for (const auto& [cause, errors] : skipped.sample.errors_by_cause)
+      caused_errors_[intervals_[interval_at(cause).value_or(i)].phase] += factor * errors;
+  }
 }
 
 }  // namespace shardsim

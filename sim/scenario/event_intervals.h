@@ -13,6 +13,7 @@
 namespace shardsim {
 
 class WaitLog;
+struct SkippedRequests;
 
 /// Requests with their outcomes. Latencies have 16 buckets per octave.
 class RequestTally {
@@ -24,6 +25,8 @@ class RequestTally {
   /// Counts the requests in flight as if they completed at this age.
   void complete_open(Duration age);
   RequestTally& operator+=(const RequestTally& other);
+  /// `factor` times the requests that have ended, with the same percentiles.
+  RequestTally scaled(double factor) const;
 
   double started() const { return static_cast<double>(started_); }
   double failed() const { return static_cast<double>(failed_); }
@@ -41,7 +44,7 @@ class RequestTally {
   std::uint64_t started_{};
   std::uint64_t failed_{};
   std::uint64_t completed_{};
-  std::array<std::uint32_t, latency_buckets::kCount / kMerged> latencies_{};
+  std::array<std::uint64_t, latency_buckets::kCount / kMerged> latencies_{};
 };
 
 /// Counts a run's requests by their start, in intervals that begin anew at each event: 50 ms at
@@ -53,6 +56,9 @@ class EventIntervals final : public RequestLog {
     Duration start{};
     Duration end{};
     std::size_t phase{};
+    /// If it was skipped, the intervals that lie within the sample that stands for it.
+    std::size_t first_of_sample{};
+    std::size_t end_of_sample{};
   };
 
   /// `starts` are those of the phases, in order. All requests are passed on to `next`.
@@ -61,6 +67,7 @@ class EventIntervals final : public RequestLog {
 
   void offered(const Request& request) override;
   void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
+  void add(const SkippedRequests& skipped);
 
   const std::vector<Interval>& intervals() const { return intervals_; }
   /// By operation.

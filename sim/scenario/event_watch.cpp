@@ -45,7 +45,7 @@ double queued_jobs_of(const Cluster& cluster) {
 }  // namespace
 
 RunEvents MeasuredEvents::metrics() const {
-  RunEvents run{.shift_at_s = shift_at_s};
+  RunEvents run{.shift_at_s = shift_at_s, .skipped = skipped};
   for (std::size_t phase = 0; phase < phases_.size(); ++phase) {
     EventMetrics event = phases_[phase];
     event.demand = demands_[phase].peak.demand;
@@ -99,7 +99,8 @@ Duration EventWatch::next_look() const {
   return std::min(meter_begins_, requests_.intervals()[ended_].end - kBesideEvent);
 }
 
-void EventWatch::observe(Duration now, const CacheReads& cache) {
+void EventWatch::observe(const Look& look) {
+  const Duration now = look.now;
   const std::vector<EventIntervals::Interval>& intervals = requests_.intervals();
   const EventIntervals::Interval& interval = intervals[ended_];
   if (now >= meter_begins_) {
@@ -108,13 +109,13 @@ void EventWatch::observe(Duration now, const CacheReads& cache) {
     meter_begins_ = now <= scenario_.warmup ? scenario_.warmup + kBesideEvent : Duration::max();
   }
   if (now < interval.end - kBesideEvent) return;
-  read_backlogs(now);
-  levels_[ended_++].cache = cache;
+  read_backlogs(now, look.has_valid_backlogs);
+  levels_[ended_++].cache = look.cache;
   if (ended_ < intervals.size() && intervals[ended_].phase != interval.phase) {
     demands_[interval.phase] = meter_.peak(now);
     meter_begins_ = interval.end + kBesideEvent;
   }
-  if (!scenario_.recovery.ends_run || now < next_decision_) return;
+  if (!scenario_.recovery.ends_run || now < next_decision_ || !look.can_end_run) return;
   next_decision_ = now + kBetweenDecisions;
   if (!queued_at_first_decision_) queued_at_first_decision_ = queued_jobs_of(cluster_);
   ends_run_ = is_last_event_decided(now);
@@ -122,13 +123,13 @@ void EventWatch::observe(Duration now, const CacheReads& cache) {
 
 /// Systems allocate memory when they describe their backlogs, which a steady state must not. So the
 /// levels of an event are read only until they have been usual for five seconds.
-void EventWatch::read_backlogs(Duration now) {
+void EventWatch::read_backlogs(Duration now, bool are_valid) {
   if (levels_.empty()) {
     if (has_baseline_) usual_backlogs_ = backlogs_of(system_);
     levels_.assign(requests_.intervals().size(), {usual_backlogs_});
   }
   const std::size_t phase = requests_.intervals()[ended_].phase;
-  if (now - std::max(last_unusual_backlog_, phases_[phase].at) > kHealthyTime) return;
+  if (!are_valid || now - std::max(last_unusual_backlog_, phases_[phase].at) > kHealthyTime) return;
   std::vector<Backlog>& backlogs = levels_[ended_].backlogs;
   update_backlogs(system_, backlogs);
   for (std::size_t i = 0; i < backlogs.size(); ++i) {
@@ -164,30 +165,8 @@ bool EventWatch::is_last_event_decided(Duration now) const {
          elapsed_s >= 2 * seconds(kHealthyTime) + adapts_s;
 }
 
-/// Each simulated interval stands for itself and for the skipped ones that follow it.
-double EventWatch::scale_sampled_phase(std::size_t phase, const Workload& workload,
-                                       EventMetrics& event) const {
-  double error_rate = 0;
-  double all_expected = 0;
-  double all_started = 0;
-  event.errors = 0;
-  for (std::size_t i = 0; i < ended_; ++i) {
-    const EventIntervals::Interval& interval = requests_.intervals()[i];
-    if (interval.phase != phase) continue;
-    RequestTally all;
-    for (const RequestTally& tally : requests_.requests_in(i)) all += tally;
-    if (all.started() > 0) error_rate = all.failed() / all.started();
-    const double expected = workload.expected_until(kStart + interval.end) -
-                            workload.expected_until(kStart + interval.start);
-    event.errors += std::round(error_rate * expected);
-    all_expected += expected;
-    all_started += all.started();
-  }
-  return ratio(all_expected, all_started);
-}
-
-PhaseDemand EventWatch::demand_of_phase(std::size_t phase, const PhaseDemandMeter::Peak& peak,
-                                        double scale) const {
+PhaseDemand EventWatch::demand_of_phase(std::size_t phase,
+                                        const PhaseDemandMeter::Peak& peak) const {
   PhaseDemand demand{.start = phases_[phase].at, .peak = peak.of_machines};
   double started = 0;
   for (std::size_t i = 0; i < ended_; ++i) {
@@ -195,8 +174,7 @@ PhaseDemand EventWatch::demand_of_phase(std::size_t phase, const PhaseDemandMete
     demand.end = requests_.intervals()[i].end;
     for (const RequestTally& tally : requests_.requests_in(i)) started += tally.started();
   }
-  demand.rate_per_s = ratio(scale * started, seconds(demand.end - demand.start));
-  demand.peak.demand *= scale;
+  demand.rate_per_s = ratio(started, seconds(demand.end - demand.start));
   demand.is_capped = demand.peak.demand > kSaturated;
   // Some work counts when it is queued.
   if (demand.peak.demand > 1) demand.peak.demand = 1;
@@ -204,7 +182,7 @@ PhaseDemand EventWatch::demand_of_phase(std::size_t phase, const PhaseDemandMete
   return demand;
 }
 
-MeasuredEvents EventWatch::measured(Duration now, const Workload* sampled) const {
+MeasuredEvents EventWatch::measured(Duration now) const {
   MeasuredEvents run;
   run.has_baseline_ = has_baseline_;
   const PhaseJudge judge = phase_judge(now);
@@ -213,10 +191,9 @@ MeasuredEvents EventWatch::measured(Duration now, const Workload* sampled) const
     EventMetrics& event = run.phases_.emplace_back(judge.judge_phase(phase, run.intervals_));
     event.name = phases_[phase].name;
     event.at_s = seconds(phases_[phase].at);
-    event.errors = requests_.errors_caused_in(phase);
-    const double scale = sampled != nullptr ? scale_sampled_phase(phase, *sampled, event) : 1;
+    event.errors = std::round(requests_.errors_caused_in(phase));
     run.demands_.push_back(
-        demand_of_phase(phase, demands_[phase] ? *demands_[phase] : meter_.peak(now), scale));
+        demand_of_phase(phase, demands_[phase] ? *demands_[phase] : meter_.peak(now)));
   }
   for (JudgedInterval& interval : run.intervals_)
     interval.misses |= run.demands_[interval.phase].peak.demand > 1;

@@ -25,7 +25,9 @@ class MeasuredEvents {
   void measure_excess_demand(const Scenario& scenario, const FinishedRun& finished);
   const std::vector<PhaseDemand>& demands() const { return demands_; }
 
-  std::optional<double> shift_at_s;  ///< see RunEvents
+  // See RunEvents.
+  std::optional<double> shift_at_s;
+  SkippedTime skipped;
 
  private:
   friend class EventWatch;
@@ -53,23 +55,25 @@ class EventWatch {
   RequestLog& request_log() { return requests_; }
   /// The time since the start at which observe() is due.
   Duration next_look() const;
-  /// `cache` has the reads of the front caches since the start.
-  void observe(Duration now, const CacheReads& cache);
+  struct Look {
+    Duration now{};
+    CacheReads cache{};  ///< the reads of the front caches since the start
+    // Either can be false only in a sampled run.
+    bool has_valid_backlogs{true};
+    bool can_end_run{true};
+  };
+  void observe(const Look& look);
+  void add(const SkippedRequests& skipped) { requests_.add(skipped); }
   /// Whether the config asks to end once the last event has settled, or certainly will not, and
   /// that is now known.
   bool ends_run() const { return ends_run_; }
-  /// `sampled` is the workload of a sampled run, by which its counts are scaled; otherwise null.
-  MeasuredEvents measured(Duration now, const Workload* sampled) const;
+  MeasuredEvents measured(Duration now) const;
 
  private:
-  void read_backlogs(Duration now);
+  void read_backlogs(Duration now, bool are_valid);
   PhaseJudge phase_judge(Duration now) const;
   bool is_last_event_decided(Duration now) const;
-  /// Sets the event's errors, and returns the factor by which its requests were thinned out.
-  double scale_sampled_phase(std::size_t phase, const Workload& workload,
-                             EventMetrics& event) const;
-  PhaseDemand demand_of_phase(std::size_t phase, const PhaseDemandMeter::Peak& peak,
-                              double scale) const;
+  PhaseDemand demand_of_phase(std::size_t phase, const PhaseDemandMeter::Peak& peak) const;
 
   const Scenario& scenario_;
   const Cluster& cluster_;

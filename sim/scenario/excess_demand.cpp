@@ -286,28 +286,32 @@ std::optional<Demand> measure_excess_demand(const Scenario& scenario, const Fini
 
 void measure_excess_demand_of_phases(const Scenario& scenario, const FinishedRun& finished,
                                      std::span<PhaseDemand> phases) {
-  // The times of a workload cannot be compressed.
-  if (finished.is_sampled && time_scales_of(scenario).rate) return;
   const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
-  const AmpleTimes timeline = timeline_of(scenario, *workload, finished);
-  DemandRun run{scenario, *workload, timeline.cluster, scenario.clients, &timeline.events};
+  const ClusterConfig ample = ample_cluster_config(scenario.cluster);
+  DemandRun run{scenario, *workload, ample, scenario.clients, &scenario.events};
   const double max_events = 2 * finished.events + max_events_for_queues(scenario.cluster.nodes);
   const auto reaches = [&](Duration time) {
-    const Duration min_step = timeline.compressed(std::chrono::milliseconds{20}) + Duration{1};
+    constexpr Duration kMinStep = std::chrono::milliseconds{20} + Duration{1};
     while (run.elapsed() < time) {
       if (run.events() > max_events || excess_of_request_memory(run.cluster())) return false;
-      run.send_mix_until(std::min(time, run.elapsed() + std::max(min_step, run.elapsed() / 100)));
+      run.send_mix_until(std::min(time, run.elapsed() + std::max(kMinStep, run.elapsed() / 100)));
       if (finished.poll) finished.poll();
     }
     return true;
   };
   run.start_mix({});
   PhaseDemandMeter meter{run.cluster(), run.system(), scenario.cluster};
+  const Duration lead_in = finished.settling + 2 * time_scales_of(scenario).adapts_in;
   for (PhaseDemand& phase : phases) {
     if (!phase.is_capped) continue;
-    if (!reaches(timeline.compressed(phase.start) + Duration{1})) return;
+    // Like the finished run, it skips all but a steady window.
+    const Duration start = finished.is_sampled
+                               ? std::max(phase.start, phase.end - finished.steady_window)
+                               : phase.start;
+    if (finished.is_sampled && start - lead_in > run.elapsed()) run.skip_mix_until(start - lead_in);
+    if (!reaches(start + Duration{1})) return;
     meter.begin(run.elapsed());
-    if (!reaches(timeline.compressed(phase.end) - Duration{1})) return;
+    if (!reaches(phase.end - Duration{1})) return;
     phase.peak = meter.peak(run.elapsed()).of_machines;
     phase.is_capped = false;
   }

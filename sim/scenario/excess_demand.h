@@ -20,6 +20,9 @@ struct FinishedRun {
   bool is_sampled{};
   bool is_throttled{};  ///< by a quota, which ample machines do not lift
   double window_s{};
+  // Those of its SamplePlan.
+  Duration settling{};
+  Duration steady_window{};
   std::function<void()> poll{};  ///< called now and then; it may throw to cancel the measurement
 };
 

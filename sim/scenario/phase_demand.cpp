@@ -20,14 +20,25 @@ void PhaseDemandMeter::begin(Duration now) {
   before_ = request_times();
 }
 
+ResourceTimes PhaseDemandMeter::demands(Duration now) const {
+  if (now <= from_) return {};
+  ResourceTimes demands = request_times();
+  for (const ResourceDescription& r : kResourceKinds) {
+    const std::vector<double>& before = before_[r.kind];
+    for (std::size_t i = 0; i < demands[r.kind].size(); ++i) {
+      const double ns = demands[r.kind][i] - (i < before.size() ? before[i] : 0);
+      demands[r.kind][i] = 1e-9 * ns / seconds(now - from_);
+    }
+  }
+  return demands;
+}
+
 PhaseDemandMeter::Peak PhaseDemandMeter::peak(Duration now) const {
-  const ResourceTimes times = request_times();
+  const ResourceTimes all = demands(now);
   Peak peak;
   for (const ResourceDescription& r : kResourceKinds) {
     ResourceNeed& highest = r.kind == ResourceKind::consumer ? peak.of_consumers : peak.of_machines;
-    for (std::size_t i = 0; i < times[r.kind].size() && now > from_; ++i) {
-      const double ns = times[r.kind][i] - (i < before_[r.kind].size() ? before_[r.kind][i] : 0);
-      const double demand = 1e-9 * ns / seconds(now - from_);
+    for (const double demand : all[r.kind]) {
       if (demand > highest.demand) highest = {r.kind, demand};
     }
   }

@@ -26,6 +26,8 @@ class PhaseDemandMeter {
     ResourceNeed of_consumers{};  ///< which count what they are offered
   };
   void begin(Duration now);
+  /// The demand on each instance of each resource since begin().
+  ResourceTimes demands(Duration now) const;
   Peak peak(Duration now) const;
 
  private:

@@ -245,7 +245,11 @@ EventMetrics PhaseJudge::judge_phase(std::size_t phase, std::vector<JudgedInterv
     }
     const bool is_behind = !is_passing_backlog(i, whole) && has_backlog(i, rate_in(whole), event);
     if (is_behind) last_backlog = i;
-    const bool misses = is_behind || has_missed;
+    bool misses = is_behind || has_missed;
+    // What misses now and then in a sample does so in the time that it stands for.
+    for (std::size_t j = std::max(first, intervals[i].first_of_sample);
+         j < intervals[i].end_of_sample; ++j)
+      misses = misses || judged[judged.size() - (i - j)].misses;
     double started = 0;
     for (const RequestTally& tally : requests_.requests_in(i)) started += tally.started();
     // Requests that are still in flight may yet fail, and so confirm nothing.

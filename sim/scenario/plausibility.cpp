@@ -120,7 +120,7 @@ Problem long_overload_note(const PlausibilityInput& input) {
   const PredictedOverload& o = input.run.overload;
   const std::string text = fmt::format(
       "from {} into the run, the rate reaches {}/s, and the most loaded "
-      "node saturates at {}/s. Queues grow throughout an overload, so it cannot be sampled: {} in "
+      "node saturates at {}/s. An overload is simulated in full while its queues grow: {} in "
       "total, with {} events. The run is faster with more /cluster/nodes, a lower rate, or a "
       "shorter overload",
       readable_seconds(seconds(o.worst.from - kStart)), readable_count(o.worst.peak_per_s),
@@ -139,7 +139,7 @@ void add_notes_on_sampling(const PlausibilityInput& input, std::vector<Problem>&
     return;
   }
   if (is_run_time_dominated_by_overload(input)) problems.push_back(long_overload_note(input));
-  if (input.run.events >= whole.events) return;
+  if (input.run.events >= whole.events || whole.events <= sampling_threshold(input.e)) return;
   const bool changing = input.e.cluster.autoscaling.on;
   problems.push_back(make_plausibility_note(
       "/detail", fmt::format("the whole run would take {} events: about {} of them are "

@@ -42,6 +42,11 @@ class StratifiedWorkload final : public DerivedWorkload {
     }
     return false;
   }
+  void skip_to(Time resume_time) override {
+    DerivedWorkload::skip_to(resume_time);
+    drawn_ = DerivedWorkload::expected_until(resume_time);
+    while (!schedule_.empty() && schedule_.back().first < drawn_) schedule_.pop_back();
+  }
 
  protected:
   void shape(Request& /*request*/) override {}

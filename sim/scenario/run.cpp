@@ -23,6 +23,7 @@
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 #include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/headline_metrics.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/metrics_json.h"
 #include "sim/metrics/peak_utilization.h"
@@ -89,6 +90,10 @@ class ScenarioRun {
         events_(
             EventWatch::of_run(scenario, {cluster_, cluster_.waits(), *system_, measured_log()})),
         watch_(watch_window(scenario, events_ ? events_->request_log() : measured_log(), options)),
+        sample_log_(plan.is_sampled() ? std::make_unique<SampleLog>(
+                                            watch_->request_log(), measured_log(), cluster_.waits(),
+                                            scenario.operations().size())
+                                      : nullptr),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,
                     .faults = scenario.faults,
@@ -103,7 +108,7 @@ class ScenarioRun {
                     .nodes_per_shard = scenario.system_properties().nodes_per_shard}),
         autoscaler_(cluster_, incidents_),
         clients_(simulation_, *system_, *requests_, scenario.clients, scenario.seed,
-                 watch_->request_log(),
+                 sample_log_ ? *sample_log_ : watch_->request_log(),
                  uses_tied_requests(scenario.clients.hedge)
                      ? &cluster_.enable_tied_requests(scenario.seed)
                      : nullptr,
@@ -111,9 +116,15 @@ class ScenarioRun {
     cluster_.count_requests_of(scenario.operations().size());
     clients_.attach(cluster_.waits());
     recorder_.attach(cluster_.waits());
-    if (plan.samples.empty()) return;
-    sampler_.emplace(plan, Sampler::Parts{simulation_, cluster_, *workload_, *system_, clients_,
-                                          recorder_, incidents_});
+    if (!plan.is_sampled()) return;
+    const auto add_skipped = [this](const SkippedRequests& skipped) {
+      watch_->add(skipped);
+      if (events_) events_->add(skipped);
+    };
+    sampler_.emplace(
+        plan, Sampler::Parts{simulation_, cluster_, *requests_, *system_, clients_, recorder_,
+                             incidents_, *sample_log_, watch_->end_of_load(),
+                             [this] { return all_cache_reads(); }, add_skipped});
   }
 
   Simulation& simulation() { return simulation_; }
@@ -144,10 +155,8 @@ class ScenarioRun {
     recorder_.finish_recording(end_, snapshot_node_counters());
     peak_.poll(end_, counters_);
     RunResult result;
-    if (sampler_) {
-      sampler_->report_weighted_totals();
-      result.sampling = sampler_->sampling_errors_json();
-    }
+    if (sampler_) sampler_->report_weighted_totals();
+    if (has_skipped_in_window()) result.sampling = sampler_->sampling_errors_json();
     write_metrics_to(result);
     result.events = simulation_.executed_event_count();
     result.requests = progress().requests;
@@ -169,6 +178,10 @@ class ScenarioRun {
     return simulation_;
   }
 
+  bool has_skipped_in_window() const {
+    return sampler_ && !plan_.is_of_cell && sampler_->has_skipped();
+  }
+
   RequestLog& measured_log() {
     return options_.observer != nullptr ? static_cast<RequestLog&>(tee_) : recorder_;
   }
@@ -182,12 +195,14 @@ class ScenarioRun {
 
   /// The watch of the window decides only at its own looks, so that the slices change no result.
   void simulate_until_next_look(Time latest) {
-    // The queues of a sampled run are empty between its samples.
-    const Time look = sampler_ ? latest : std::min(latest, kStart + watch_->next_look());
+    const Time look =
+        has_skipped_in_window() ? latest : std::min(latest, kStart + watch_->next_look());
     do {
       simulate_next_slice(look);
     } while (simulation_.now() < look && !(events_ && events_->ends_run()));
-    if (sampler_) return;
+    if (sampler_) sampler_->catch_up();
+    // The queues of a sampled run are empty between its samples.
+    if (has_skipped_in_window()) return;
     watch_->observe(progress());
     if (watch_->stops_load()) clients_.stop_open_loop();
   }
@@ -200,19 +215,29 @@ class ScenarioRun {
     simulation_.run_until(
         std::min(latest, now + std::clamp(event_look - (now - kStart), Duration{0}, slice)));
     RunProgress state = progress();
-    if (state.simulated >= event_look) events_->observe(state.simulated, all_cache_reads());
+    if (state.simulated >= event_look) observe_events(state.simulated);
     state.duration = std::max(state.duration, state.simulated);
     if (options_.progress) options_.progress(state);
   }
 
+  void observe_events(Duration now) {
+    if (!sampler_) return events_->observe({now, all_cache_reads()});
+    sampler_->catch_up();
+    events_->observe({.now = now,
+                      .cache = sampler_->estimated_cache_reads(),
+                      .has_valid_backlogs = sampler_->is_measuring(),
+                      .can_end_run = sampler_->can_end_run()});
+  }
+
   RunProgress progress() const {
+    const bool has_samples = recorder_.setup().sampled;
     RunProgress now{.simulated = simulation_.now() - kStart,
                     .duration = scenario_.duration,
-                    .requests = sampler_ ? sampler_->samples().unweighted_request_count() : 0,
+                    .requests = has_samples ? sampler_->samples().unweighted_request_count() : 0,
                     .cluster = &cluster_,
                     .events = simulation_.executed_event_count(),
                     .system = system_.get()};
-    for (std::size_t op = 0; !sampler_ && op < recorder_.operation_count(); ++op) {
+    for (std::size_t op = 0; !has_samples && op < recorder_.operation_count(); ++op) {
       const OperationRecord& record =
           recorder_.operation(OperationId{static_cast<std::uint8_t>(op)});
       now.requests += record.offered;
@@ -309,7 +334,6 @@ class ScenarioRun {
     system_->begin_measurement();
     if (sampler_) sampler_->save_warmup_counters();
     cluster_.counters().end_warmup();
-    if (sampler_) sampler_->begin_measurement();
     clients_before_ = clients_.counters();
     demand_.begin();
   }
@@ -379,12 +403,16 @@ class ScenarioRun {
     input.node_hotspots = served_.hotspots;
     JsonSink metrics;
     describe_metrics(input, metrics);
+    if (has_skipped_in_window() && may_miss_writes(scenario_) &&
+        sample_rules(scenario_, *workload_).shows_missed_writes) {
+      for (const char* unknown : {kStaleReads, "/metrics/replication/staleness_mean_us"})
+        metrics.replace_number(unknown, kUnknown);
+    }
     if (options_.tables) result.tables = metric_tables(input);
     watch_->close_window(*system_, input.system, metrics);
     while (watch_->needs_extra_time()) simulate_until_next_look(kNever);
-    if (events_)
-      measured_events_ =
-          events_->measured(simulation_.now() - kStart, sampler_ ? workload_ : nullptr);
+    if (events_) measured_events_ = events_->measured(simulation_.now() - kStart);
+    if (sampler_) measured_events_.skipped = sampler_->skipped_time();
     if (const std::optional<Time> shift = input.system.load_shift)
       measured_events_.shift_at_s = seconds(*shift - kStart);
     describe_events(measured_events_.metrics(), metrics);
@@ -470,6 +498,7 @@ class ScenarioRun {
   std::unique_ptr<EventWatch> events_;  ///< null without events
   MeasuredEvents measured_events_;
   std::unique_ptr<WindowWatch> watch_;
+  std::unique_ptr<SampleLog> sample_log_;  ///< null unless the run is sampled
   Incidents incidents_;
   Autoscaler autoscaler_;
   Clients clients_;
@@ -483,9 +512,14 @@ class ScenarioRun {
 namespace {
 
 void add_demand_to(RunResult& result, const Scenario& scenario, ServedDemand served,
-                   MeasuredEvents events, const RunOptions& options) {
-  FinishedRun run{static_cast<double>(result.events), static_cast<double>(result.requests),
-                  !result.sampling.empty(), served.is_throttled, served.window_s};
+                   MeasuredEvents events, const SamplePlan& plan, const RunOptions& options) {
+  FinishedRun run{static_cast<double>(result.events),
+                  static_cast<double>(result.requests),
+                  !result.sampling.empty(),
+                  served.is_throttled,
+                  served.window_s,
+                  plan.settling,
+                  plan.window};
   if (options.progress) {
     run.poll = [&] {
       options.progress({.simulated = scenario.duration,
@@ -579,7 +613,8 @@ bool may_exceed_event_budget(const Scenario& scenario, const Workload& workload)
   if (workload.closed_loop_clients() > 0) {
     return scenario.detail != Fields::kAuto && scenario.detail != Fields::kAll;
   }
-  if (scenario.detail == Fields::kAuto && !sample_rules(scenario, workload).needs_all.empty())
+  if (scenario.detail == Fields::kAuto &&
+      sample_rules(scenario, workload).needs_all_in(Stretch::whole_run))
     return false;
   return workload.expected_until(kStart + scenario.duration) * kMaxEventsPerRequest >
          sampling_threshold(scenario);
@@ -625,13 +660,15 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
     const RareRequests rare = of_window.placed();
     if (!rare.classes.empty()) pass_options.rare_requests = &rare;
     double expected_events =
-        (plan.interval > Duration{0} ? 1 : 2) * estimated_events_in_samples(*workload, whole, plan);
+        (plan.is_single_pass ? 1 : 2) * estimated_events_in_samples(*workload, whole, plan);
     double shown = 0;
     std::uint64_t requests = 0;
     if (options.progress && !plan.samples.empty()) {
       pass_options.progress = [&](RunProgress p) {
         shown = std::max(shown, (events + static_cast<double>(p.events)) / expected_events);
-        p.work = std::min(shown, 0.99);
+        // A stretch that is never steady costs more than was planned.
+        p.work = std::min(shown,
+                          plan.is_single_pass ? seconds(p.simulated) / seconds(p.duration) : 0.99);
         p.requests += requests;
         options.progress(p);
       };
@@ -655,7 +692,8 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
               ? sample_count_for_rerun(plan, sampling_error, left / pass_events)
               : 0;
       if (more == 0) {
-        add_demand_to(result, scenario, std::move(served), std::move(measured_events), options);
+        add_demand_to(result, scenario, std::move(served), std::move(measured_events), plan,
+                      options);
         return result;
       }
       workload = build_scenario_workload(scenario);

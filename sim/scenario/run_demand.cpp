@@ -156,8 +156,8 @@ bool raises_demand(const PhaseDemand& phase, const Demand& demand, const Scenari
          phase.peak.demand > (1 + excess) * demand.resources[phase.peak.resource].without_streaming;
 }
 
-/// Where events change the load, the demand is that of their worst phase.
-void raise_to_worst_phase(const Scenario& scenario, std::span<const PhaseDemand> phases,
+/// Where events change the load, the demand is that of their worst phase. Returns whether it is.
+bool raise_to_worst_phase(const Scenario& scenario, std::span<const PhaseDemand> phases,
                           Demand& demand) {
   const PhaseDemand* worst = nullptr;
   for (const PhaseDemand& phase : phases) {
@@ -165,12 +165,13 @@ void raise_to_worst_phase(const Scenario& scenario, std::span<const PhaseDemand>
         (worst == nullptr || phase.peak.demand > worst->peak.demand))
       worst = &phase;
   }
-  if (worst == nullptr) return;
+  if (worst == nullptr) return false;
   DemandOnResource& own = demand.resources[worst->peak.resource];
   own.without_streaming = worst->peak.demand;
   own.max = std::max(own.max, worst->peak.demand);
   demand.peak_load = {worst->rate_per_s, seconds(worst->end - worst->start)};
   if (worst->is_capped) demand.bound = DemandBound::lower;
+  return true;
 }
 
 }  // namespace
@@ -185,7 +186,10 @@ void add_demand_to_result(const Scenario& scenario, ServedDemand served, const F
   const bool is_capped = (served.is_overloaded || served.is_throttled) && served.is_open_loop;
   if (is_capped) demand.bound = DemandBound::lower;
   std::optional<Demand> ample;
-  if (can_measure && (is_capped || (rate && !is_at_peak)))
+  // No ample run can afford the mean of a sampled run whose load has such changes.
+  const bool has_only_phases = can_measure && run->is_sampled && !rate && !served.phases.empty() &&
+                               !time_scales_of(scenario).changes.empty();
+  if (can_measure && !has_only_phases && (is_capped || (rate && !is_at_peak)))
     ample = measure_excess_demand(scenario, *run, !is_capped);
   LoadByNode& mean_demand = served.hotspots.demand;
   if (served.window_s > 0) mean_demand = demand.nodes;
@@ -209,7 +213,9 @@ void add_demand_to_result(const Scenario& scenario, ServedDemand served, const F
     demand.peak_load = {rate->peak.per_second, rate->peak_lasts == Duration::max()
                                                    ? kInfinite
                                                    : seconds(rate->peak_lasts)};
-  raise_to_worst_phase(scenario, served.phases, demand);
+  if (raise_to_worst_phase(scenario, served.phases, demand) && has_only_phases &&
+      std::ranges::none_of(served.phases, &PhaseDemand::is_capped))
+    demand.bound = DemandBound::none;
   JsonSink sink;
   describe_demand(demand, sink);
   result.demand = sink.take();

@@ -5,14 +5,18 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <ranges>
 #include <utility>
 
+#include "sim/cluster/clients.h"
 #include "sim/cluster/incidents.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/recorder.h"
 #include "sim/scenario/load_curve.h"
+#include "sim/scenario/recovery.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/timed_events.h"
 
 namespace shardsim {
 
@@ -22,12 +26,17 @@ namespace {
 constexpr std::int64_t kLeadServiceTimes = 400;
 constexpr Duration kMinSampleLead = 50ms;
 constexpr double kRequestsPerSample = 1000;
+// Queues and retries react to a change within this time.
+constexpr Duration kMinSteadyWindow = 300ms;
+constexpr double kRequestsPerSteadyWindow = 2000;
 // An autoscaler reacts to the utilization in a sample, so it needs larger, less noisy samples.
 constexpr double kRequestsPerAutoscaledSample = 5000;
-// Share of the event budget that cluster events and faults may use; regular samples need the rest.
+// Share of the event budget that the changes may use; regular samples need the rest.
 constexpr double kMaxIncidentBudgetShare = 0.5;
 // Samples may cost at most this share of the full run. If too few fit, the run is not sampled.
 constexpr double kMaxSampledShare = 0.7;
+// A plan for /sample_above aims at no more than this share.
+constexpr double kMaxSinglePassShare = 0.5;
 constexpr double kTargetSamplingError = 0.03;
 // Another pass is worthwhile only if it multiplies the number of samples by at least this factor.
 constexpr double kMinPassGrowth = 1.3;
@@ -39,80 +48,47 @@ Duration longest_mean_service_time(const Scenario& scenario) {
   return std::max({s.coordinate.mean(), s.get.mean(), s.put.mean()});
 }
 
-Duration planned_sample_length(const Scenario& scenario, const Workload& workload,
-                               const SampleRules& rules) {
+/// A plan with the lengths and the changes, but no samples yet.
+SamplePlan plan_changes(const Scenario& scenario, const Workload& workload, SampleRules rules) {
+  rules.fills_in = std::min(rules.fills_in, scenario.duration);
+  rules.effects_last = std::clamp(rules.effects_last, rules.fills_in, scenario.duration);
   const double rate =
       workload.expected_until(kStart + scenario.duration) / seconds(scenario.duration);
-  const double min_requests =
-      scenario.cluster.autoscaling.on ? kRequestsPerAutoscaledSample : kRequestsPerSample;
-  const double needed = rate > 0 ? min_requests / rate : 0;
-  const Duration length = std::max(relaxation_time(scenario, rules) * 5 / 2,
-                                   Duration{static_cast<std::int64_t>(needed * 1e9)});
-  if (rules.rhythm == Duration{0}) return length;
-  return (length + rules.rhythm - Duration{1}) / rules.rhythm * rules.rhythm;
+  const auto time_for = [&](double requests) {
+    const double time_s = rate > 0 ? std::min(requests / rate, seconds(scenario.duration)) : 0;
+    return Duration{static_cast<std::int64_t>(time_s * 1e9)};
+  };
+  const ClientConfig& clients = scenario.clients;
+  SamplePlan plan{
+      .changes = planned_changes_of(scenario, rules),
+      .end = kStart + scenario.duration,
+      .lead = relaxation_time(scenario, rules),
+      .rhythm = rules.rhythm,
+      .service = longest_mean_service_time(scenario),
+      .most_events = scenario.simulation_event_budget(),
+      .is_constant_between_changes = is_constant_between_changes(scenario),
+      .may_skip_failures = !rules.needs_all_in(Stretch::failures) && !clients.circuit_breaker.on};
+  plan.lead_of_change =
+      std::max({plan.lead, clients.retry_budget.on ? clients.retry_budget.window : 0s,
+                clients.hedge.on ? Hedges::kBudgetWindow : 0s});
+  plan.length = plan.whole_periods(std::max(
+      plan.lead * 5 / 2, time_for(scenario.cluster.autoscaling.on ? kRequestsPerAutoscaledSample
+                                                                  : kRequestsPerSample)));
+  plan.window = plan.whole_periods(
+      std::max({kMinSteadyWindow, rules.effects_last, rules.backlog_delay,
+                time_for(scenario.cluster.autoscaling.on ? kRequestsPerAutoscaledSample
+                                                         : kRequestsPerSteadyWindow)}));
+  plan.settling = std::max(plan.window, plan.lead);
+  return plan;
 }
 
-/// How long a fault's effects last after it ends: failure detection plus client retries. If this is
-/// too short, the sampler extends the sample.
-Duration fault_recovery_time(const Scenario& scenario) {
-  const std::int64_t attempts = std::int64_t{scenario.clients.retries} + 1;
-  return std::max<Duration>(
-      5s, 2 * (scenario.cluster.failure_detection + scenario.clients.timeout * attempts));
-}
-
-/// Whether nodes may miss writes in this event.
-bool may_cause_missed_writes(const EventConfig& event_config) {
-  return event_config.makes_nodes_unreachable() || event_config.loss;
-}
-
-/// When an event's fault ends; the event's own time for membership changes and permanent faults.
-Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>& all) {
-  if (const std::optional<Duration> length = event.length()) return event.at + *length;
-  Duration end = event.at;
-  // The leader and the fullest node are not known in advance, so any restore may end their crash.
-  for (const EventConfig& e : all) {
-    if ((event.crash_leader || event.crash_fullest) && !e.restore.empty())
-      end = std::max(end, e.at);
-  }
-  for (const std::vector<std::uint32_t>* affected :
-       {&event.crash, &event.pause, &event.slow, &event.cut_off}) {
-    for (const std::uint32_t node : *affected) {
-      Duration restored = Duration::max();
-      for (const EventConfig& e : all) {
-        if (e.at >= event.at && std::ranges::contains(e.restore, node)) {
-          restored = std::min(restored, e.at);
-        }
-      }
-      if (restored != Duration::max()) end = std::max(end, restored);
-    }
-  }
-  return end;
-}
-
-/// The sorted, disjoint time spans that cover all cluster events and faults, with lead-in and
-/// recovery.
-std::vector<TimeSpan> fault_and_event_time_spans(const Scenario& scenario, Duration lead_in,
-                                                 Duration sample_length, Duration replaces_after) {
-  std::vector<TimeSpan> all;
-  for (const EventConfig& event : scenario.events) {
-    all.push_back({kStart + event.at, kStart + event_end_time(event, scenario.events)});
-    if (replaces_after > 0s && !event.lasting && may_cause_missed_writes(event) &&
-        replaces_after < scenario.duration - event.at)
-      all.push_back({kStart + event.at + replaces_after, kStart + event.at + replaces_after});
-  }
-  for (const TimeSpan& fault : random_fault_intervals(
-           scenario.cluster, scenario.events, scenario.faults, scenario.seed, scenario.duration)) {
-    all.push_back(fault);
-  }
-  std::ranges::sort(all, {}, &TimeSpan::from);
-  const Time end = kStart + scenario.duration;
-  const Duration tail = fault_recovery_time(scenario);
+/// The sorted, disjoint spans that a plan's changes take if the cluster is steady at once.
+std::vector<TimeSpan> spans_of_changes(const SamplePlan& plan) {
   std::vector<TimeSpan> merged;
-  for (const TimeSpan& s : all) {
-    const Time from = std::max(kStart, s.from - lead_in);
-    const Time to = s.to >= end - tail ? end : s.to + tail;
-    // Merge spans that leave no room for a sample between them.
-    if (!merged.empty() && from < merged.back().to + 4 * (lead_in + sample_length)) {
+  for (const PlannedChange& change : plan.changes) {
+    const Time from = std::max(kStart, change.span.from - plan.lead_of_change);
+    const Time to = std::min(plan.end, change.span.to + plan.settling + plan.window);
+    if (!merged.empty() && from < merged.back().to + plan.lead) {
       merged.back().to = std::max(merged.back().to, to);
     } else {
       merged.push_back({from, to});
@@ -197,9 +173,7 @@ void spread_samples_over_span(TimeSpan time_span, std::size_t sample_count,
     const Time to =
         i == n ? time_span.to
                : std::clamp(wanted, from + min_spacing, time_span.to - (n - i) * min_spacing);
-    // The first sample starts immediately, because the balancer and autoscaler observe the load
-    // from the start.
-    const Time begins = from == kStart ? from + plan.lead : from + ((to - from) - plan.length) / 2;
+    const Time begins = from + ((to - from) - plan.length) / 2;
     plan.samples.push_back({begins, std::min(begins + plan.length, to), to});
     from = to;
   }
@@ -222,18 +196,20 @@ void reject_overload_beyond_budget(const Scenario& scenario, const Workload& wor
   if (lasts) throw UsageError(overload_exceeds_budget_error(*first, cluster));
 }
 
-/// Moves the last sample to the end of the run, whose backlog is otherwise unknown, and sets
-/// `widest`.
-void finish_sample_plan(SamplePlan& plan, Time end) {
-  PlannedSample& last = plan.samples.back();
-  if (last.to - last.from <= plan.length) last.from += end - last.to;
-  last.to = last.stands_until = end;
+/// Makes the last sample end the run, whose backlog is otherwise unknown, and sets `widest`.
+void finish_sample_plan(SamplePlan& plan) {
+  std::vector<TimeSpan> simulated = spans_of_changes(plan);
+  if (plan.samples.empty() || plan.samples.back().from < simulated.back().from)
+    plan.samples.emplace_back();
+  plan.samples.back() = {plan.end - plan.length, plan.end, plan.end};
+  for (const PlannedSample& s : plan.samples) simulated.push_back({s.from, s.from});
+  std::ranges::sort(simulated, {}, &TimeSpan::from);
+  plan.widest = plan.length;
   Time before = kStart;
-  for (const PlannedSample& s : plan.samples) {
+  for (const TimeSpan& s : simulated) {
     plan.widest = std::max(plan.widest, s.from - before);
-    before = s.from;
+    before = std::max(before, s.to);
   }
-  plan.widest = std::max(plan.widest, end - before);
 }
 
 /// The length of the timeline's intervals. If nothing changes over time, they are lengthened toward
@@ -251,51 +227,101 @@ Duration interval_between_samples(const Scenario& scenario, const Workload& work
 }
 
 /// Plans one sample in each interval of the timeline. They take about /sample_above events, or more
-/// if the shortest samples and the cluster events need more.
-SamplePlan plan_sample_per_interval(const Scenario& scenario, const Workload& workload,
-                                    const FullRunCost& full_cost) {
-  const SampleRules rules = sample_rules(scenario, workload);
-  if (!rules.needs_all.empty()) return {.why_whole = rules.needs_all};
-  SamplePlan plan{.lead = relaxation_time(scenario, rules),
-                  .length = planned_sample_length(scenario, workload, rules),
-                  .service = longest_mean_service_time(scenario),
-                  .most_events = scenario.simulation_event_budget()};
-  const std::vector<TimeSpan> events =
-      fault_and_event_time_spans(scenario, plan.lead, plan.length, rules.replaces_after);
-  const double share = std::min(0.5, 0.9 * sampling_threshold(scenario) / full_cost.events);
+/// if the shortest samples need more.
+void spread_samples_over_intervals(const Scenario& scenario, const Workload& workload,
+                                   const FullRunCost& full_cost, SamplePlan& plan) {
+  const double share =
+      std::min(kMaxSinglePassShare, 0.9 * sampling_threshold(scenario) / full_cost.events);
   plan.interval =
       interval_between_samples(scenario, workload, seconds(plan.lead + plan.length) / share);
-  if (events.empty()) {
-    const Duration unit = std::max<Duration>(rules.rhythm, 1ms);
-    const Duration affordable{std::llround(1e9 * share * seconds(plan.interval))};
-    plan.length = std::max(plan.length, (affordable - plan.lead) / unit * unit);
-  }
-  const Time measured = kStart + scenario.warmup;
+  const Duration unit = std::max<Duration>(plan.rhythm, 1ms);
+  const Duration affordable{std::llround(1e9 * share * seconds(plan.interval))};
+  plan.length = std::max(plan.length, (affordable - plan.lead) / unit * unit);
   const Time end = kStart + scenario.duration;
-  bool was_whole = false;
   for (Time from = kStart; from < end; from += plan.interval) {
     const Time to = std::min(from + plan.interval, end);
-    const Duration skipped = (to - from) - (plan.lead + plan.length);
-    const bool is_whole =
-        skipped <= Duration{0} || (from < measured && measured < to) ||
-        std::ranges::any_of(events, [&](const TimeSpan& e) { return e.from < to && from < e.to; });
-    if (!is_whole) {
-      // The balancer and the autoscaler observe the load from the start.
-      const Time begins = from + plan.lead + (from == kStart ? Duration{0} : skipped / 2);
-      plan.samples.push_back({begins, begins + plan.length, to});
-    } else if (was_whole) {
-      plan.samples.back().to = plan.samples.back().stands_until = to;
-    } else {
-      plan.samples.push_back({from, to, to});
-    }
-    was_whole = is_whole;
+    const Time begins = std::max(from, from + (plan.lead + (to - from) - plan.length) / 2);
+    plan.samples.push_back({begins, std::min(begins + plan.length, to), to});
   }
-  finish_sample_plan(plan, end);
-  if (estimated_events_in_samples(workload, full_cost, plan) > kMaxSampledShare * full_cost.events)
+}
+
+/// Spreads about `sample_count` samples over the time between the changes.
+void spread_samples_between_changes(const Scenario& scenario, const Workload& workload,
+                                    std::size_t sample_count, SamplePlan& plan) {
+  const SampleDensity density{workload, scenario.duration};
+  const Time end = kStart + scenario.duration;
+  std::vector<TimeSpan> changes = spans_of_changes(plan);
+  changes.push_back({end, end});
+  for (const auto& [before, after] : std::views::pairwise(changes)) {
+    if (after.from - before.to < 2 * (plan.lead + plan.length)) continue;
+    const double share =
+        density.cumulative_density_at(after.from) - density.cumulative_density_at(before.to);
+    const auto count = static_cast<std::size_t>(share * static_cast<double>(sample_count) + 0.5);
+    if (count > 0 || !plan.is_constant_between_changes)
+      spread_samples_over_span({before.to, after.from}, count, density, plan);
+  }
+}
+
+/// The plan for /sample_above.
+SamplePlan plan_single_pass(const Scenario& scenario, const Workload& workload,
+                            FullRunCost full_cost, const SampleRules& rules) {
+  SamplePlan plan = plan_changes(scenario, workload, rules);
+  const Time end = kStart + scenario.duration;
+  plan.is_single_pass = true;
+  plan.may_skip_overload = plan.is_constant_between_changes && rules.adapts_in == Duration{0};
+  // A run that ends once its last event has settled costs only that much.
+  const Time expected_end =
+      scenario.recovery.ends_run ? std::min(end, plan.changes.back().span.to + kHealthyTime) : end;
+  const double share_of_run = workload.expected_until(expected_end) / workload.expected_until(end);
+  if (share_of_run * full_cost.events <= sampling_threshold(scenario)) return {};
+  if (timed_events_of(scenario).empty() && scenario.events.empty() && scenario.faults.empty()) {
+    spread_samples_over_intervals(scenario, workload, full_cost, plan);
+    if (plan.samples.size() < kMinPlannedSamples / 2)
+      return {.why_whole = "the timeline has too few intervals for samples (/metrics/interval)"};
+  } else {
+    plan.most_events = std::min(0.9 * sampling_threshold(scenario),
+                                kMaxSinglePassShare * share_of_run * full_cost.events);
+    const double spare_share =
+        (plan.most_events - estimated_events_in_samples(workload, full_cost, plan)) /
+        (share_of_run * full_cost.events);
+    const double count = std::clamp<double>(
+        spare_share * seconds(scenario.duration) / seconds(plan.lead + plan.length),
+        plan.is_constant_between_changes ? 0 : kMinPlannedSamples,
+        static_cast<double>(RecorderSetup{}.timeline_rows));
+    spread_samples_between_changes(scenario, workload, static_cast<std::size_t>(count), plan);
+  }
+  finish_sample_plan(plan);
+  SamplePlan expected = plan;
+  std::erase_if(expected.samples, [&](const PlannedSample& s) { return s.from > expected_end; });
+  if (estimated_events_in_samples(workload, full_cost, expected) >
+      kMaxSampledShare * share_of_run * full_cost.events)
     return {.why_whole = kSamplesSaveLittle};
-  if (plan.samples.size() < kMinPlannedSamples / 2)
-    return {.why_whole = "the timeline has too few intervals for samples (/metrics/interval)"};
   return plan;
+}
+
+/// A long time to adapt is a cell's wait for a failover, of which it skips a part. No node may
+/// return, since it would have missed too few writes.
+SamplePlan plan_wait_of_cell(const Scenario& scenario, const Workload& workload) {
+  constexpr Duration kMinSkippedWait = 1s;
+  const auto ends = [](const EventConfig& e) { return e.length() || !e.restore.empty(); };
+  if (scenario.detail == Fields::kAll || scenario.challenge.demand_threshold ||
+      scenario.challenge.adapt <= kMinSkippedWait || !may_miss_writes(scenario) ||
+      !scenario.faults.empty() || std::ranges::any_of(scenario.events, ends) ||
+      !is_constant_between_changes(scenario))
+    return {};
+  const SampleRules rules = sample_rules(scenario, workload);
+  if (rules.needs_all_in(Stretch::faults)) return {};
+  SamplePlan plan = plan_changes(scenario, workload, rules);
+  plan.is_of_cell = plan.is_single_pass = true;
+  const Time window_start = kStart + scenario.warmup;
+  const Time end = kStart + scenario.duration;
+  std::erase_if(plan.changes, [&](const PlannedChange& c) { return c.span.from >= window_start; });
+  plan.changes.front().span.to =
+      std::max(plan.changes.front().span.to, kStart + scenario.challenge.at);
+  plan.changes.push_back({{window_start, end}});
+  Duration skipped = scenario.duration;
+  for (const TimeSpan& span : spans_of_changes(plan)) skipped -= span.to - span.from;
+  return skipped > kMinSkippedWait ? plan : SamplePlan{};
 }
 
 }  // namespace
@@ -307,29 +333,21 @@ double sampling_threshold(const Scenario& scenario) {
   return has_lower_threshold ? *scenario.sample_above : budget;
 }
 
-Duration end_of_events(const Scenario& scenario) {
-  Duration end{};
-  for (const EventConfig& event : scenario.events) {
-    end = std::max(end, std::min(event_end_time(event, scenario.events), scenario.duration) +
-                            fault_recovery_time(scenario));
-  }
-  return end;
-}
-
 SampleRules sample_rules(const Scenario& scenario, const Workload& workload) {
-  const bool faults =
-      !scenario.faults.empty() || std::ranges::any_of(scenario.events, &may_cause_missed_writes);
+  const bool faults = may_miss_writes(scenario);
   SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(faults);
-  const auto also = [&](bool needs_all, std::string_view why) {
-    if (needs_all && rules.needs_all.empty()) rules.needs_all = why;
+  const auto need = [&rules](bool applies, Stretch stretch, std::string_view why) {
+    if (applies) rules.need_all_requests(stretch, why);
   };
-  also(true, workload.needs_every_request());
-  also(scenario.cluster.node.storage.reads_from_disk() && faults,
+  const bool has_record_cache = scenario.cluster.node.storage.reads_from_disk();
+  need(has_record_cache && faults, Stretch::after_first_fault,
        "a crashed node restarts with a cold cache, which warms up slowly (/cluster/node/memory)");
-  also(scenario.cluster.node.storage.reads_from_disk() && workload.popularity().groups.empty(),
+  need(has_record_cache && workload.popularity().groups.empty(), Stretch::whole_run,
        "the cache contents follow changing key popularity (/cluster/node/memory)");
-  also(scenario.clients.hedge.on && scenario.clients.hedge.cancel,
+  need(scenario.clients.hedge.on && scenario.clients.hedge.cancel, Stretch::whole_run,
        "hedged requests cancel each other (/clients/hedge)");
+  rules.need_all_requests(workload.can_skip_requests() ? Stretch::adaptation : Stretch::whole_run,
+                          workload.needs_every_request());
   return rules;
 }
 
@@ -375,7 +393,7 @@ void age_workload(const Scenario& scenario, Workload& workload) {
 
 double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan) {
-  double requests = 0;
+  double requests = expected_requests_in(workload, spans_of_changes(plan));
   for (const PlannedSample& s : plan.samples) {
     requests += expected_requests_in(workload, std::max(kStart, s.from - plan.lead), s.to);
   }
@@ -384,54 +402,51 @@ double estimated_events_in_samples(const Workload& workload, const FullRunCost& 
 
 double simulated_fraction_of_full_run(const Workload& workload, const FullRunCost& full_cost,
                                       const SamplePlan& plan, double overload_requests) {
-  if (plan.samples.empty()) return 1;
+  if (!plan.is_sampled()) return 1;
   const double once = estimated_events_in_samples(workload, full_cost, plan) +
                       overload_requests / full_cost.requests * full_cost.events;
   // A second pass is often needed, unless the first has used up the event budget. With the default
   // budget, an overload may exceed it.
-  const double passes = plan.interval > Duration{0} ? once : std::min(2 * once, plan.most_events);
+  const double passes = plan.is_single_pass ? once : std::min(2 * once, plan.most_events);
   return std::min(1.0, (plan.may_fail ? passes : std::max(once, passes)) / full_cost.events);
 }
 
 SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
                         const FullRunCost& full_cost, std::size_t sample_count) {
-  SamplePlan plan;
-  if (full_cost.events <= sampling_threshold(scenario)) return plan;
-  if (sampling_threshold(scenario) < scenario.simulation_event_budget()) {
-    SamplePlan per_interval = plan_sample_per_interval(scenario, workload, full_cost);
-    if (!per_interval.samples.empty() || full_cost.events <= scenario.simulation_event_budget())
-      return per_interval;
-  }
-  const auto refuse = [&](const std::string& why) {
+  if (full_cost.events <= sampling_threshold(scenario))
+    return plan_wait_of_cell(scenario, workload);
+  const auto refusal = [&](const std::string& why) {
     if (scenario.detail != Fields::kAuto) {
       throw UsageError("/detail",
                        fmt::format("a run of {} events cannot be sampled, since {}",
                                    readable_count(full_cost.events), why),
                        "\"all\", or a shorter /duration");
     }
-    plan.why_whole = why;
+    return SamplePlan{.why_whole = why};
   };
   const SampleRules rules = sample_rules(scenario, workload);
-  if (!rules.needs_all.empty()) {
-    refuse(rules.needs_all);
-    return plan;
+  if (rules.needs_all_in(Stretch::whole_run)) return refusal(rules.needs_all);
+  // The peaks of a long run with a varying load need the precision of the larger budget.
+  constexpr Duration kLongRun = 10min;
+  const bool is_within_budget = full_cost.events <= scenario.simulation_event_budget();
+  if (sampling_threshold(scenario) < scenario.simulation_event_budget() &&
+      (is_within_budget || scenario.duration <= kLongRun ||
+       is_constant_between_changes(scenario))) {
+    SamplePlan single = plan_single_pass(scenario, workload, full_cost, rules);
+    if (single.why_whole == kSamplesSaveLittle && rules.needs_all_in(Stretch::faults))
+      single.why_whole = rules.needs_all;
+    if (single.is_sampled() || single.why_whole.empty() || is_within_budget) return single;
   }
-  plan.lead = relaxation_time(scenario, rules);
-  plan.length = planned_sample_length(scenario, workload, rules);
-  plan.service = longest_mean_service_time(scenario);
+  SamplePlan plan = plan_changes(scenario, workload, rules);
   plan.may_fail = scenario.detail != Fields::kAuto;
   const double each = full_cost.events / full_cost.requests;
-  const std::vector<TimeSpan> events =
-      fault_and_event_time_spans(scenario, plan.lead, plan.length, rules.replaces_after);
-  const double incident_events = expected_requests_in(workload, events) * each;
+  const double incident_events = estimated_events_in_samples(workload, full_cost, plan);
   // The default event budget is raised to cover the samples for faults.
   plan.most_events =
       std::max(scenario.simulation_event_budget(),
                plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
-  if (incident_events > kMaxIncidentBudgetShare * plan.most_events) {
-    refuse(fmt::format("events and faults alone take {}", readable_count(incident_events)));
-    return plan;
-  }
+  const bool are_changes_too_long = incident_events > kMaxIncidentBudgetShare * plan.most_events;
+  if (are_changes_too_long && rules.needs_all_in(Stretch::faults)) return refusal(rules.needs_all);
   // The predicted overload is uncertain (cache hit rates, for example, show only in the run), so it
   // rejects the run only if the user set an explicit budget.
   if (scenario.detail != Fields::kAuto)
@@ -439,14 +454,17 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
   const double rate =
       workload.expected_until(kStart + scenario.duration) / seconds(scenario.duration);
   const double events_per_sample = rate * seconds(plan.lead + plan.length) * each;
-  const double max_samples = (0.9 * plan.most_events - incident_events) / events_per_sample;
+  const double max_samples =
+      are_changes_too_long ? 0 : (0.9 * plan.most_events - incident_events) / events_per_sample;
   if (max_samples < kMinPlannedSamples && scenario.detail == Fields::kAuto) {
-    refuse(fmt::format("{} events are too few for samples of {}", readable_count(plan.most_events),
-                       readable_us(seconds(plan.length) * 1e6)));
-    return plan;
+    return refusal(fmt::format("{} events are too few for samples of {}",
+                               readable_count(plan.most_events),
+                               readable_us(seconds(plan.length) * 1e6)));
   }
   if (max_samples < kMinPlannedSamples) {
-    const double min_events = (incident_events + kMinPlannedSamples * events_per_sample) / 0.9;
+    const double min_events =
+        std::max((incident_events + kMinPlannedSamples * events_per_sample) / 0.9,
+                 incident_events / kMaxIncidentBudgetShare);
     throw UsageError(
         "/detail",
         fmt::format("{} events leave {:.0f} samples of {}, too few for a reliable estimate",
@@ -460,43 +478,15 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
     sample_count = static_cast<std::size_t>(
         std::max(kMaxSampledShare * full_cost.events - incident_events, 0.0) / events_per_sample);
   }
-  if (sample_count < kMinPlannedSamples / 2) {
-    plan.why_whole = kSamplesSaveLittle;
-    return plan;
-  }
-
-  const SampleDensity density{workload, scenario.duration};
-  const Time end = kStart + scenario.duration;
-  // A warm-up too short for its own sample is covered by the run's first sample.
-  const Time measured =
-      scenario.warmup < plan.lead + plan.length ? kStart : kStart + scenario.warmup;
-  const auto add_quiet_span = [&](Time from, Time to) {
-    // Split at the end of the warm-up, so that no sample represents both warm-up and measured time.
-    for (const TimeSpan part :
-         {TimeSpan{from, std::min(to, measured)}, TimeSpan{std::max(from, measured), to}}) {
-      if (part.to - part.from < plan.lead + plan.length) continue;
-      const double share =
-          density.cumulative_density_at(part.to) - density.cumulative_density_at(part.from);
-      spread_samples_over_span(
-          part, static_cast<std::size_t>(share * static_cast<double>(sample_count) + 0.5), density,
-          plan);
-    }
-  };
-  Time from = kStart;
-  for (const TimeSpan& event : events) {
-    add_quiet_span(from, event.from);
-    plan.samples.push_back({event.from, event.to, event.to});
-    from = event.to;
-  }
-  add_quiet_span(from, end);
-  finish_sample_plan(plan, end);
+  if (sample_count < kMinPlannedSamples / 2) return {.why_whole = kSamplesSaveLittle};
+  spread_samples_between_changes(scenario, workload, sample_count, plan);
+  finish_sample_plan(plan);
   return plan;
 }
 
 std::size_t sample_count_for_rerun(const SamplePlan& plan, double max_relative_error,
                                    double budget_in_passes) {
-  if (plan.samples.empty() || plan.interval > Duration{0} ||
-      max_relative_error <= kTargetSamplingError)
+  if (!plan.is_sampled() || plan.is_single_pass || max_relative_error <= kTargetSamplingError)
     return 0;
   // The error shrinks with the square root of the number of samples. 20% extra is a safety margin.
   const double needed = 1.2 * (max_relative_error / kTargetSamplingError) *

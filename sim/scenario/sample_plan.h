@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/engine/units.h"
+#include "sim/scenario/planned_changes.h"
 
 namespace shardsim {
 
@@ -22,26 +23,44 @@ struct PlannedSample {
   Time stands_until{};
 };
 
-/// The schedule of a sampled run, which simulates only the samples and skips the time between them.
+/// The schedule of a sampled run. It simulates each change until the cluster is steady, and then
+/// only samples until the next one. A cell has no samples, and skips only before its window.
 struct SamplePlan {
   static constexpr Duration kMaxLead{10'000'000'000};
 
-  std::vector<PlannedSample> samples{};  ///< samples in time order; empty for a full run
-  /// Why the run is not sampled although it exceeds the default event budget.
+  std::vector<PlannedChange> changes{};  ///< empty for a full run
+  std::vector<PlannedSample> samples{};  ///< in time order
+  Time end{};
+  /// Why the run is not sampled although it exceeds its threshold.
   std::string why_whole{};
   /// Lead-in: unmeasured load before each sample, so that queues reach steady state.
   Duration lead{};
-  Duration length{};     ///< length of a sample without cluster events or faults
+  /// The same before a change, whose retries and hedges spend the credit of earlier requests.
+  Duration lead_of_change{};
+  Duration length{};     ///< of a sample
+  Duration settling{};   ///< the first window after a change, which stands for no skipped time
+  Duration window{};     ///< each further one; see SteadyStateTest
+  Duration rhythm{};     ///< see SampleRules
   Duration service{};    ///< mean service time of a request at a node
   Duration widest{};     ///< the longest interval between sample starts
   double most_events{};  ///< total event budget of all sampling passes
   /// Whether exceeding the event budget is an error, which it is if the user set the budget. With
   /// the default budget the run just takes longer.
   bool may_fail{};
-  /// A plan for /sample_above puts one sample in each interval of the timeline, and has no second
-  /// pass. This is the length of those intervals, a multiple of /metrics/interval; 0 in other
-  /// plans.
+  bool is_single_pass{};  ///< a plan for /sample_above gets no further samples for precision
+  /// Without events, such a plan puts one sample in each interval of the timeline. This is the
+  /// length of those intervals, a multiple of /metrics/interval; 0 in other plans.
   Duration interval{};
+  bool is_constant_between_changes{};
+  bool may_skip_failures{};
+  bool may_skip_overload{};  ///< if a lead-in can bring it about again
+  bool is_of_cell{};
+
+  bool is_sampled() const { return !changes.empty(); }
+  /// Rounds up to whole periods of the `rhythm`.
+  Duration whole_periods(Duration time) const {
+    return rhythm == Duration{0} ? time : (time + rhythm - Duration{1}) / rhythm * rhythm;
+  }
 };
 
 /// The events and requests of a run without sampling.
@@ -57,7 +76,7 @@ SampleRules sample_rules(const Scenario& scenario, const Workload& workload);
 bool has_constant_rate(const Scenario& scenario, const Workload& workload);
 
 /// Whether any short span of a run is like any other: the cluster is in a steady state, the request
-/// rate is constant, and sample_rules() allow sampling.
+/// rate is constant, and nothing needs every request.
 bool is_time_invariant(const Scenario& scenario, const Workload& workload);
 
 /// How long queues and background work take to reach their steady state, unless nodes are nearly
@@ -71,7 +90,7 @@ Duration time_to_adapt(const Scenario& scenario, const SampleRules& rules);
 /// traces alone, and workloads that insert keys, whose key space has room only for the run's own.
 void age_workload(const Scenario& scenario, Workload& workload);
 
-/// Estimated number of events in a plan's samples, including their lead-ins.
+/// Estimated number of events in a plan's changes and samples, including their lead-ins.
 double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan);
 /// Estimates the share of a full run's events that this plan simulates. `overload_requests` is the
@@ -87,13 +106,9 @@ inline constexpr std::size_t kFirstPassSamples = 100;
 /// The number of events above which a run is sampled if possible; infinite for a challenge.
 double sampling_threshold(const Scenario& scenario);
 
-/// When the effects of the last scheduled event are expected to be over, apart from migrations.
-Duration end_of_events(const Scenario& scenario);
-
-/// Plans about `sample_count` samples, or fewer if the event budget (/detail) requires it. Samples
-/// are denser where the load changes. Cluster events and faults are covered by samples from start
-/// to recovery. Throws UsageError if an explicit budget is too small or cannot be met. Above
-/// /sample_above, it plans one sample per timeline interval instead, if they fit.
+/// Plans the changes and about `sample_count` samples, or fewer if the event budget (/detail or
+/// /sample_above) requires it. Samples are denser where the load changes. Throws UsageError if an
+/// explicit budget is too small or cannot be met.
 SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
                         const FullRunCost& full_cost, std::size_t sample_count);
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
+#include <utility>
 
 #include "sim/cluster/cache_machines.h"
 #include "sim/cluster/clients.h"
@@ -46,13 +48,11 @@ Sampler::Sampler(const SamplePlan& plan, const Parts& parts)
       measured_from_(parts.recorder.setup().measure_from),
       end_(parts.recorder.setup().measure_to),
       samples_(parts.recorder.operation_count()),
-      predictor_(plan, parts.workload, end_ - kStart, parts.cluster.config().autoscaling.on) {}
+      predictor_(plan, parts.workload, end_ - kStart, parts.cluster.config().autoscaling.on),
+      steady_state_(parts.cluster, parts.system, plan.is_single_pass && plan.interval == 0ns) {}
 
 void Sampler::start() {
-  double all = 0;
-  for (const auto& some : {cluster_wide_load_counters(), node_load_counters()}) {
-    for (const LoadCounters& c : some) all += static_cast<double>(c.size()) / sizeof(double);
-  }
+  const auto all = static_cast<double>(load_.counter_count());
   const double steps = std::ceil(all * seconds(end_ - kStart) / kMaxCounterUpdates);
   step_ = kCounterUpdateStep * static_cast<std::int64_t>(std::max(1.0, steps));
   run_sample_schedule();
@@ -67,43 +67,50 @@ void Sampler::enter_state(State next) {
 }
 
 Process Sampler::run_sample_schedule() {
-  for (const PlannedSample& planned : plan_.samples) {
+  // A last, empty sample makes the loop reach the changes after the others.
+  for (std::size_t i = 0; i <= plan_.samples.size(); ++i) {
+    const PlannedSample planned =
+        i < plan_.samples.size() ? plan_.samples[i] : PlannedSample{end_, end_, end_};
     // Skip a planned sample that an extended earlier sample has already covered.
     while (planned.to > simulation().now()) {
-      const Duration lead = predictor_.queue_warmup_duration_at(planned.from);
-      const Time begin = std::max(kStart, planned.from - lead);
-      const bool reached = co_await skip_time_until(begin);
+      const Duration lead = lead_in_at(planned.from);
+      const Time earliest_end = simulation().now() + lead + plan_.length;
+      const bool is_taken = planned.from < end_ && time_to_overload_ == 0ns &&
+                            earliest_end <= end_ &&
+                            fits_before_next_change(std::max(planned.to, earliest_end));
+      const bool reached = co_await skip_time_until(is_taken ? planned.from - lead : planned.to);
+      if (reached && !is_taken) break;
+      const Time now = simulation().now();
       PlannedSample next = planned;
-      Duration needed = begin == kStart ? 0ns : lead;
+      Duration needed = lead;
       if (!reached) {
-        const Time now = simulation().now();
         // The time until a predicted overload starts serves as its lead-in.
-        const bool ahead = sample_.overloaded && predictor_.next_overload()->from > now;
-        next.from = ahead ? predictor_.next_overload()->from : now;
+        const std::optional<Overload>& overload = predictor_.next_overload();
+        const bool ahead = sample_.overloaded && overload && overload->from > now;
+        next.from = ahead ? overload->from : now;
         next.to = next.from + plan_.length;
         next.stands_until = kNever;
-        needed = ahead ? 0ns : predictor_.queue_warmup_duration_at(now);
+        needed = ahead ? 0ns : lead_in_at(now);
       }
-      const bool goes_on = co_await simulate_sample(next, needed);
-      if (!goes_on) co_return;
+      const bool is_change =
+          !fits_before_next_change(std::max(next.to, now + needed + plan_.length));
+      if (is_change) {
+        if (const bool goes_on = co_await simulate_changes(); !goes_on) co_return;
+        continue;
+      }
+      if (const bool goes_on = co_await simulate_sample(next, needed); !goes_on) co_return;
       if (reached) break;
     }
-  }
-  for (;;) {
-    if (parts_.recorder.in_flight() == 0) close_sample_after_requests_drain();
-    if (simulation().now() >= end_) co_return;
-    co_await simulation().until(
-        std::min(next_counter_update_time(parts_.recorder, simulation().now(), step_), end_));
-    extrapolate_counters();
   }
 }
 
 Task<bool> Sampler::skip_time_until(Time begin) {
   for (;;) {
     const Time now = simulation().now();
+    if (now >= lead_in_of_next_change()) co_return false;
     if (parts_.recorder.in_flight() == 0) {
-      close_sample_after_requests_drain();
-      detect_cluster_changes();
+      close_sample();
+      if (!plan_.is_of_cell) detect_cluster_changes();
       sample_.overloaded = predictor_.has_overload_warmup_started(now);
       if (!sample_.overloaded && now >= begin) co_return true;
       if (sample_.overloaded ||
@@ -117,14 +124,22 @@ Task<bool> Sampler::skip_time_until(Time begin) {
     }
     const Time next = std::min(begin, sample_start_before_next_node_join());
     co_await simulation().until(
-        now < next ? std::min(next_counter_update_time(parts_.recorder, now, step_), next)
-                   : now + kDrainPollInterval);
+        std::min(lead_in_of_next_change(),
+                 now < next ? std::min(next_counter_update_time(parts_.recorder, now, step_), next)
+                            : now + kDrainPollInterval));
     extrapolate_counters();
   }
 }
 
+Duration Sampler::lead_in_at(Time time) const {
+  // Retries add to the load only once the first attempts have timed out.
+  return std::max({predictor_.queue_warmup_duration_at(time), time_to_overload_,
+                   steady_error_rate_ > 0 ? reference_requests_.longest_latency : 0ns});
+}
+
 Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead_in) {
   const Time from = std::max(planned.from, simulation().now() + lead_in);
+  if (from >= end_) co_return false;
   if (last_) {
     const Sample& last = last_->sample;
     // An overload sample represents only itself. If either of two adjacent samples is unplanned,
@@ -135,28 +150,26 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead_in) {
                        : both_planned       ? last.stands_until
                                             : last.span.to + (from - last.span.to) / 2);
   }
-  if (from >= end_) co_return false;
-  enter_state(State::leading);
   sample_.span = {from, std::min(end_, std::max(planned.to, from + plan_.length))};
   sample_.stands_until = planned.stands_until;
   Time& to = sample_.span.to;
-  send_requests_until(to);
+  begin_lead_in(from, to);
   co_await simulation().until(from);
-  enter_state(State::sampling);
+  begin_measuring();
   parts_.recorder.begin_sample(std::max(from, std::min(measured_from_, to)), to);
-  sample_.busy_before_ns = total_node_busy_ns();
   sample_.busy_at_begin = busy_ns_per_resource();
   // Extrapolate from the end of a long sample, when its cluster events are over.
   reference_ = {std::max(from, to - plan_.length), to};
   co_await simulation().until(reference_.from);
   snapshot_counters_for_extrapolation();
   co_await simulation().until(to);
-  while (to < end_ && !can_end_sample()) {
+  const Time latest = std::min(end_, start_of_next_change());
+  while (to < latest && !can_end_sample()) {
     // Planned samples may slightly exceed the event budget, but extensions may not.
     if (plan_.may_fail && sample_.overloaded) check_overload_fits_budget();
     if (plan_.may_fail && remaining_event_budget() < 0) throw_budget_exhausted();
     if (sample_.overloaded) snapshot_operation_counters();
-    reference_ = {to, std::min(end_, to + std::max<Duration>(plan_.length, kCounterUpdateStep))};
+    reference_ = {to, std::min(latest, to + std::max<Duration>(plan_.length, kCounterUpdateStep))};
     to = reference_.to;
     parts_.recorder.extend_current_sample(to);
     snapshot_counters_for_extrapolation();
@@ -164,12 +177,36 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead_in) {
     co_await simulation().until(to);
   }
   if (sample_.overloaded) snapshot_operation_counters();
-  load_.end_sample(cluster_wide_load_counters());
-  node_load_.end_sample(node_load_counters());
+  end_reference_window(parts_.log.take_ended_requests(to));
+  co_return true;
+}
+
+void Sampler::begin_lead_in(Time measured_from, Time end_of_load) {
+  enter_state(State::leading);
+  if (measured_from > simulation().now())
+    parts_.log.add_lead_in({simulation().now(), measured_from});
+  send_requests_until(end_of_load);
+}
+
+void Sampler::begin_measuring() {
+  catch_up();
+  cache_estimated_ = estimated_cache_reads();
+  cache_simulated_ = parts_.cache_reads();
+  enter_state(State::sampling);
+  sample_.busy_before_ns = total_node_busy_ns();
+}
+
+void Sampler::end_reference_window(EndedRequests requests) {
+  reference_requests_ = std::move(requests);
+  load_.end_sample();
+  const CacheReads cache = parts_.cache_reads();
+  cache_in_reference_ = {cache.reads - cache_in_reference_.reads,
+                         cache.hits - cache_in_reference_.hits};
+  cache_estimated_ = estimated_cache_reads();
   sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
+  simulation().pause_load();
   update_overload_predictions();
   enter_state(State::draining);
-  co_return true;
 }
 
 void Sampler::snapshot_operation_counters() {
@@ -181,8 +218,9 @@ void Sampler::snapshot_operation_counters() {
 }
 
 void Sampler::snapshot_counters_for_extrapolation() {
-  load_.begin_sample(cluster_wide_load_counters());
-  node_load_.begin_sample(node_load_counters());
+  load_.begin_sample();
+  parts_.log.take_ended_requests(simulation().now());
+  cache_in_reference_ = parts_.cache_reads();
   busy_at_reference_ = busy_ns_per_resource();
 }
 
@@ -196,7 +234,8 @@ void Sampler::send_requests_until(Time end) {
   if (StorageShared* storage = parts_.cluster.shared_storage_state()) {
     storage->resume_compaction(parts_.simulation);
   }
-  parts_.workload.skip_to(now);
+  simulation().resume_load();
+  if (now > kStart) parts_.workload.skip_to(now);
   parts_.clients.start(end);
 }
 
@@ -218,7 +257,10 @@ bool Sampler::can_end_sample() {
   const double ended_recently = static_cast<double>(ended - std::exchange(sample_.ended, ended));
   const double failed_recently =
       static_cast<double>(failed - std::exchange(sample_.failed, failed));
-  if (failed_recently > std::max(1.0, kMaxSettledFailureRate * ended_recently)) return false;
+  const double usual = steady_error_rate_ * ended_recently;
+  if (failed_recently - 1.2 * usual - 4 * std::sqrt(usual) >
+      std::max(1.0, kMaxSettledFailureRate * ended_recently))
+    return false;
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     const Node& node = parts_.cluster[NodeId{i}];
     if (node.is_up() && node.queue_length() > node.setup().queue / 2) return false;
@@ -297,15 +339,22 @@ void Sampler::update_overload_predictions() {
   // The next follow-up sample is due after half the time since the change. Once that exceeds the
   // widest planned interval, the planned samples suffice.
   const Duration distance = (now - changed_) / 2;
-  next_after_change_ = changed_ > kStart && distance < plan_.widest ? now + distance : kNever;
-  predictor_.predict_next_overload(now, events_per_request(), remaining_event_budget());
+  const bool follows_up = changed_ > kStart && distance < plan_.widest &&
+                          (!plan_.is_single_pass || remaining_event_budget() > 0);
+  next_after_change_ = follows_up ? now + distance : kNever;
+  // An overload must not stand for the time up to a change.
+  if (sample_.whole && start_of_next_change() < now + 2 * plan_.widest) next_after_change_ = now;
+  // At a constant rate, only a change can begin an overload.
+  if (!plan_.is_constant_between_changes)
+    predictor_.predict_next_overload(now, events_per_request(), remaining_event_budget());
 }
 
 // Event budget.
 
 double Sampler::events_per_request() const {
   double sent = 0;
-  for (const TimeSpan& s : sent_) sent += predictor_.expected_requests_between(s.from, s.to);
+  for (const TimeSpan& s : sent_)
+    sent += predictor_.expected_requests_between(s.from, std::min(s.to, parts_.simulation.now()));
   return sent > 0 ? static_cast<double>(parts_.simulation.executed_event_count()) / sent : 0;
 }
 
@@ -322,12 +371,8 @@ void Sampler::check_overload_fits_budget() const {
     return;
   }
   Overload known = *predictor_.next_overload();
-  for (const PlannedSample& s : plan_.samples) {
-    const bool event = s.to - s.from > plan_.length;
-    if (!event || s.from <= known.from || s.from >= known.to) continue;
-    known.requests = predictor_.expected_requests_between(known.from, s.from);
-    break;
-  }
+  if (start_of_next_change() < known.to)
+    known.requests = predictor_.expected_requests_between(known.from, start_of_next_change());
   const double each = events_per_request();
   const double to_come = known.requests * each -
                          predictor_.expected_requests_between(known.from, sample_.span.to) * each;
@@ -351,26 +396,54 @@ void Sampler::throw_budget_exhausted() const {
 
 // Extrapolation and weighting of samples.
 
-std::vector<LoadCounters> Sampler::cluster_wide_load_counters() {
-  std::vector<LoadCounters> all = parts_.cluster.counters().load_dependent_counters();
-  all.push_back(parts_.clients.load_counters());
-  return all;
-}
-
-std::vector<LoadCounters> Sampler::node_load_counters() {
-  std::vector<LoadCounters> all;
-  for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
-    Node& node = parts_.cluster[NodeId{i}];
-    const bool works = node.is_up() && parts_.cluster.time_when_node_left(NodeId{i}) == kNever;
-    all.push_back(works ? node.load_counters() : LoadCounters{});
-  }
-  return all;
-}
-
 void Sampler::extrapolate_counters() {
-  load_.extrapolate(cluster_wide_load_counters(), skipped_to_sampled_request_ratio());
-  node_load_.extrapolate(node_load_counters(),
-                         skipped_to_sampled_request_ratio() * work_correction_);
+  load_.extrapolate(skipped_to_sampled_request_ratio(),
+                    predictor_.expected_requests_between(reference_.to, simulation().now()),
+                    work_correction_);
+}
+
+void Sampler::catch_up() {
+  const Time now = simulation().now();
+  if (state_ == State::sampling || now <= reference_.to) return;
+  if (state_ != State::leading) extrapolate_counters();
+  if (skips_.empty() || skips_.back().span.from != reference_.to)
+    skips_.push_back({{reference_.to, reference_.to}, reference_requests_.error_rate()});
+  const Time from = std::exchange(skips_.back().span.to, now);
+  parts_.add_skipped({{from, now}, reference_requests_, parts_.workload});
+}
+
+bool Sampler::can_end_run() const {
+  return state_ == State::sampling ? sample_.is_of_change
+                                   : state_ != State::leading && last_.has_value();
+}
+
+CacheReads Sampler::estimated_cache_reads() const {
+  if (state_ == State::sampling) {
+    const CacheReads simulated = parts_.cache_reads();
+    return {cache_estimated_.reads + simulated.reads - cache_simulated_.reads,
+            cache_estimated_.hits + simulated.hits - cache_simulated_.hits};
+  }
+  const auto skipped = [this](std::uint64_t in_reference) {
+    return static_cast<std::uint64_t>(static_cast<double>(in_reference) *
+                                      skipped_to_sampled_request_ratio());
+  };
+  return {cache_estimated_.reads + skipped(cache_in_reference_.reads),
+          cache_estimated_.hits + skipped(cache_in_reference_.hits)};
+}
+
+SkippedTime Sampler::skipped_time() const {
+  SkippedTime skipped;
+  for (const auto& [before, after] : std::views::pairwise(sent_)) {
+    skipped.from_s.push_back(seconds(before.to - kStart));
+    skipped.to_s.push_back(seconds(after.from - kStart));
+  }
+  if (sent_.back().to < end_) {
+    skipped.from_s.push_back(seconds(sent_.back().to - kStart));
+    skipped.to_s.push_back(seconds(end_ - kStart));
+  }
+  for (std::size_t i = 0; i < skipped.from_s.size(); ++i)
+    skipped.share += (skipped.to_s[i] - skipped.from_s[i]) / seconds(end_ - kStart);
+  return skipped;
 }
 
 NodeWork::Busy Sampler::busy_ns_per_resource() const {
@@ -426,25 +499,20 @@ void Sampler::save_warmup_counters() {
     router_warmup_busy_ = routers->report().busy;
 }
 
-void Sampler::begin_measurement() {
-  // The counters were just reset, so a sample in progress needs new baselines.
-  load_.reset_counter_baseline(cluster_wide_load_counters(), skipped_to_sampled_request_ratio());
-  node_load_.reset_counter_baseline(node_load_counters(),
-                                    skipped_to_sampled_request_ratio() * work_correction_);
-  snapshot_counters_for_extrapolation();
-  const Time now = simulation().now();
-  if (reference_.from < now && now < reference_.to) reference_.from = now;
-  sample_.busy_before_ns = total_node_busy_ns();
-}
-
-void Sampler::close_sample_after_requests_drain() {
+void Sampler::close_sample() {
   if (state_ != State::draining) return;
   enter_state(State::resting);
   if (StorageShared* storage = parts_.cluster.shared_storage_state()) storage->pause_compaction();
+  const Sample sample = std::exchange(sample_, {});
+  if (plan_.is_of_cell) return;
+  const Time now = simulation().now();
+  Recorder::Sample counted = parts_.recorder.in_flight() == 0 || now >= end_
+                                 ? parts_.recorder.end_sample_and_take_counts(now)
+                                 : parts_.recorder.take_ended_requests(now);
+  if (sample.is_of_change) return samples_.add(std::move(counted), 1, sample.busy_ns);
   SHARDSIM_CHECK(!last_.has_value(),
                  "the previous sample was recorded before the next one is taken");
-  last_ = FinishedSample{parts_.recorder.end_sample_and_take_counts(simulation().now()),
-                         std::exchange(sample_, {})};
+  last_ = FinishedSample{std::move(counted), sample};
 }
 
 void Sampler::weight_last_sample(Time represented_until) {
@@ -464,29 +532,42 @@ void Sampler::weight_last_sample(Time represented_until) {
 }
 
 void Sampler::end_last_sample() {
-  extrapolate_counters();
-  if (sent_.empty() || sent_.back().to < end_) parts_.workload.skip_to(end_);
-  if (state_ == State::sampling) enter_state(State::draining);
-  if (state_ == State::draining && sample_.span.to >= end_) {
+  end_ = simulation().now();
+  catch_up();
+  sent_.back().to = std::min(sent_.back().to, end_);
+  if (plan_.is_of_cell) return;
+  if (sent_.back().to < end_) parts_.workload.skip_to(end_);
+  if (state_ == State::sampling) {
     sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
+    enter_state(State::draining);
   }
-  close_sample_after_requests_drain();
+  close_sample();
   if (last_) weight_last_sample(end_);
 }
 
 void Sampler::report_weighted_totals() {
-  parts_.recorder.install_extrapolated_totals(
-      samples_.weighted_sum_of_samples(),
+  if (!plan_.is_of_cell)
+    parts_.recorder.install_extrapolated_totals(samples_.weighted_sum_of_samples());
+  parts_.recorder.extrapolate_over_time(
       [this](Time from, Time to) { return simulated_request_share_between(from, to); });
 }
 
 SimulatedPart Sampler::simulated_request_share_between(Time from, Time to) const {
+  const auto requests_in = [&](TimeSpan span) {
+    return predictor_.expected_requests_between(std::max(span.from, from), std::min(span.to, to));
+  };
   double simulated = 0;
-  for (const TimeSpan& s : sent_) {
-    simulated += predictor_.expected_requests_between(std::max(s.from, from), std::min(s.to, to));
+  for (const TimeSpan& span : sent_) simulated += requests_in(span);
+  double skipped = 0;
+  double errors = 0;
+  for (const Skip& skip : skips_) {
+    skipped += requests_in(skip.span);
+    errors += requests_in(skip.span) * skip.error_rate;
   }
-  const double all = predictor_.expected_requests_between(from, std::min(to, end_));
-  return {.times = simulated > 0 ? all / simulated : 0, .requests = all};
+  const double all = requests_in({kStart, end_});
+  return {.times = simulated > 0 ? all / simulated : 0,
+          .requests = all,
+          .skipped_error_rate = skipped > 0 ? errors / skipped : 0};
 }
 
 double Sampler::max_relative_error() const {

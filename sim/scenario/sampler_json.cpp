@@ -35,7 +35,7 @@ std::string Sampler::sampling_errors_json() const {
   }
   for (const char* mean : {"hotspot/node/mean", "hotspot/served/mean"})
     add(mean, samples_.busy_time_relative_error());
-  return json_text(nlohmann::ordered_json{{"samples", samples_.count()},
+  return json_text(nlohmann::ordered_json{{"samples", sent_.size()},
                                           {"simulated_s", seconds(simulated)},
                                           {"requests", samples_.unweighted_request_count()},
                                           {"error", errors}});

@@ -205,7 +205,7 @@ void Scenario::derive_run_length_from_challenge(Fields& f) {
   if (given != duration)
     f.without_effect("duration", R"(a challenge's "adapt" and "window" set the run's length)");
   if (detail != Fields::kAuto && detail != Fields::kAll)
-    f.without_effect("detail", "a challenge is never sampled");
+    f.without_effect("detail", "the window of a challenge is never sampled");
 }
 
 void Scenario::describe_system(Fields& f) {
@@ -214,12 +214,14 @@ void Scenario::describe_system(Fields& f) {
                  "Event budget: a run with more simulator events is sampled. \"auto\": one "
                  "billion, or unlimited where sampling would be inaccurate.",
                  {1'000'000});
-  f.field("sample_above", sample_above,
-          "A run with more simulator events is sampled in every timeline interval, if possible. "
-          "`run` sets 25M for a single run without duration, detail, expectations and SLO.",
-          {100'000, 1'000'000'000});
+  f.field(
+      "sample_above", sample_above,
+      "A run with more simulator events skips its steady stretches, if possible. `run` sets 25M "
+      "for a single run or a timeline without detail and expectations.",
+      {100'000, 1'000'000'000});
   if (detail != Fields::kAuto) f.without_effect("sample_above", "/detail is set");
-  if (f.sets("challenge")) f.without_effect("sample_above", "a challenge is never sampled");
+  if (f.sets("challenge"))
+    f.without_effect("sample_above", "the window of a challenge is never sampled");
   describe_product(f);
   f.field("cluster", cluster, "The nodes, their topology and their network.");
   if (system_part<DeclaredSettingTraits>().setting_traits().has_own_stored_sizes) {

@@ -11,6 +11,7 @@ namespace shardsim {
 class JsonSink;
 class RequestLog;
 struct ServedDemand;
+struct SkippedRequests;
 struct SystemReport;
 
 /// When a trial of a search may end before its duration, since it has failed for certain.
@@ -41,6 +42,8 @@ class WindowWatch {
   virtual RequestLog& request_log() = 0;
   /// When clients stop sending, unless the run has ended before.
   virtual Time end_of_load() const { return kStart + scenario_.duration; }
+
+  virtual void add(const SkippedRequests& /*skipped*/) {}
 
   /// Call it before the system resets its counters.
   virtual void open_window(const System& /*system*/) {}

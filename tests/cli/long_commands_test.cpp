@@ -60,9 +60,9 @@ TEST(DefaultSampling, CoversEveryIntervalAndRerunsIdentically) {
                    .first->sample_above);
 }
 
-TEST(DefaultSampling, LeavesConfigsWithALengthBoundsOrAChallengeAlone) {
+TEST(DefaultSampling, LeavesConfigsAloneThatAskForMoreThanSamplesKnow) {
   for (const char* setting :
-       {R"("duration": "60s")", R"("detail": "auto")", R"("objective": ["p99 < 1s"])",
+       {R"("detail": "auto")", R"("objective": ["/metrics/replication/stale_fraction < 0.1"])",
         R"("expect": [{"metric": "p99", "at_most": 1e6}])", R"("replications": 2)",
         R"("metrics": {"interval": "1s"})", R"("challenge": {"window": "60s"})"}) {
     ConfigFile config = config_of_settings(kMinuteOfLoad + "," + setting);
@@ -71,19 +71,30 @@ TEST(DefaultSampling, LeavesConfigsWithALengthBoundsOrAChallengeAlone) {
   }
 }
 
-TEST(DefaultSampling, KeepsTheIntervalAndCoversAFaultInFull) {
-  const Scenario scenario = config_of_settings(R"("sample_above": "25M",
-      "workload": {"arrivals": {"rate": "200k/s"}, "keys": {"count": 1000}},
-      "events": [{"at": "20s", "crash": [0], "for": "3s"}])")
+TEST(DefaultSampling, AppliesWithADurationAnSloOrATimeline) {
+  for (
+      const char* setting :
+      {R"("duration": "50s")", R"("objective": ["p99 < 1s"])",
+       R"("timeline": ["40s: crash node 1 for 10s"], "sweep": {"grid": {"/cluster/nodes": [3, 4]}})"}) {
+    ConfigFile config = config_of_settings(kMinuteOfLoad + "," + setting);
+    choose_sampling_at_low_threshold(config);
+    EXPECT_TRUE(config.scenario(config.points.size() - 1).sample_above) << setting;
+  }
+}
+
+TEST(DefaultSampling, CostOfATimelineFollowsItsChanges) {
+  const Scenario scenario = config_of_settings(R"("sample_above": "25M", "duration": "80s",
+      "workload": {"arrivals": {"rate": "5M/s"}, "keys": {"count": 1000, "flash": [{"at": "60s", "share": 0.1}]}},
+      "events": [{"at": "10s", "crash": [0], "for": "20s"}, {"at": "40s", "add_nodes": 1}])")
                                 .scenario(0);
-  const SamplePlan plan = plan_samples(scenario, *build_scenario_workload(scenario),
-                                       {.events = 1e8, .requests = 12e6}, kFirstPassSamples);
-  EXPECT_EQ(plan.interval, 1s);
-  for (Time t = kStart; t < kStart + 60s; t += 1s)
-    EXPECT_TRUE(std::ranges::any_of(plan.samples,
-                                    [&](const auto& s) { return s.from < t + 1s && s.to > t; }));
-  EXPECT_TRUE(std::ranges::any_of(
-      plan.samples, [](const auto& s) { return s.from < kStart + 20s && s.to >= kStart + 28s; }));
+  const auto workload = build_scenario_workload(scenario);
+  const FullRunCost full{.events = 2e9, .requests = 4e8};
+  const SamplePlan plan = plan_samples(scenario, *workload, full, kFirstPassSamples);
+  for (const Duration at : {10s, 30s, 40s, 60s}) {
+    EXPECT_TRUE(std::ranges::contains(plan.changes, kStart + at,
+                                      [](const PlannedChange& c) { return c.span.from; }));
+  }
+  EXPECT_LT(estimated_events_in_samples(*workload, full, plan), full.events * 6 / 80);
 }
 
 // 15,000 requests take 7.5 s.

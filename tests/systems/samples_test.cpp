@@ -72,7 +72,9 @@ const Case kCases[] = {
     {"Points", R"("system": "time_series", "workload": {DAY},
         "cluster": {"nodes": 8, "node": {"servers": 1, "database": "cassandra", "service": {
             "get": {"exponential": "500us"}, "put": {"exponential": "500us"},
-            "multi_scan": {"exponential": "1.1us"}, "scan_row": "12ns", "read_kib": "0s"}}})"},
+            "multi_scan": {"exponential": "1.1us"}, "scan_row": "12ns", "read_kib": "0s"}}})",
+     // The p99 of one run has a standard error of 2%.
+     "\"9M\"", 3},
     {"Autoscaler", R"("workload": {DAY, "keys": {"distribution": "uniform", "count": "100k"}},
         "store": {"rebalance": {"throttle": "1MiB"}},
         "cluster": {"nodes": 10, "node": {"servers": 1,
@@ -262,10 +264,9 @@ TEST(Samples, SamplingIsRejectedWhereItWouldBiasResults) {
       "store": {"placement": "range", "rebalance": {"planner": "threshold", "by": "load"}})"};
   EXPECT_NE(rejection_message(planned, "\"1M\"").find("moves, splits or merges"),
             std::string::npos);
-  const Case outage{"outage", R"("workload": {DAY}, CLUSTER,
-      "store": {"replication": {"read_from": "quorum", "hinted_handoff": true}},
+  const Case outage{"outage", R"("system": "analytics", "workload": {DAY},
       "events": [{"at": "1min", "crash": [3], "for": "8min"}])"};
-  EXPECT_NE(rejection_message(outage, "\"4M\"").find("events and faults alone take"),
+  EXPECT_NE(rejection_message(outage, "\"4M\"").find("consumers lose their state"),
             std::string::npos);
   const Case disk{"disk",
                   R"("workload": {DAY}, "events": [{"at": "1min", "crash": [3], "for": "5s"}],

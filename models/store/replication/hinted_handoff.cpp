@@ -18,8 +18,15 @@ HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
     : ReplicaWork(shards, seed),
       on_(shards.config().replication.repair.hinted_handoff),
       sloppy_(on_ && shards.config().replication.repair.sloppy_quorum) {
-  cluster_.counters().add_without_warmup_reset(
-      [this] { return view_struct_as_load_counters(counters_); });
+  cluster_.counters().add_skipped_state(
+      {.begin_sample =
+           [this] {
+             sampled_hints_.clear();
+             repeated_hints_ = 0;
+             is_in_sample_ = true;
+           },
+       .end_sample = [this] { is_in_sample_ = false; },
+       .extrapolate = [this](double ratio, double) { repeat_sampled_hints(ratio); }});
   cluster_.counters().call_when_warmup_ends([this] {
     // Hints pending at the end of the warm-up carry over into the measurement.
     counters_ = {.hints_waiting = counters_.hints_waiting,
@@ -96,17 +103,57 @@ Process HintedHandoff::write_to_fallback(ReplicaRequest request, NodeId target, 
 }
 
 void HintedHandoff::store_hint(NodeId holder, NodeId target, const Hint& hint) {
+  if (is_in_sample_) sampled_hints_.push_back({holder, target, hint});
   if (holder.index() >= holders_.size()) holders_.resize(holder.index() + 1);
   HintQueue& waiting = holders_[holder.index()].for_target[target];
-  waiting.hints.push_back(hint);
-  HintSummary& summary = summaries_[record_and_holder_key(hint.record, holder)];
-  summary.newest = std::max(summary.newest, hint.version);
-  ++summary.hints;
+  enqueue_hint(holder, waiting, hint);
   ++counters_.hints_stored;
   ++counters_.hints_waiting;
   counters_.most_hints_waiting = std::max(counters_.most_hints_waiting, counters_.hints_waiting);
   counters_.hint_bytes_waiting += hint.value;
   if (!std::exchange(waiting.delivery_running, true)) deliver_hints(holder, target);
+}
+
+void HintedHandoff::enqueue_hint(NodeId holder, HintQueue& queue, const Hint& hint) {
+  queue.hints.push_back(hint);
+  HintSummary& summary = summaries_[record_and_holder_key(hint.record, holder)];
+  summary.newest = std::max(summary.newest, hint.version);
+  ++summary.hints;
+}
+
+void HintedHandoff::repeat_sampled_hints(double times) {
+  const std::uint64_t count = sampled_hints_.size();
+  const auto wanted = static_cast<std::uint64_t>(times * static_cast<double>(count));
+  // The repetitions go round the sample, so each of its hints gets every count-th.
+  for (std::uint64_t n = repeated_hints_; n < std::min(wanted, repeated_hints_ + count); ++n) {
+    const SampledHint& sampled = sampled_hints_[n % count];
+    const std::uint64_t further = (wanted - 1 - n) / count;
+    if (!should_store_hint(sampled.target)) {
+      counters_.hints_expired += further;
+    } else if (sampled.holder != kNoNode) {
+      HintQueue& queue = holders_[sampled.holder.index()].for_target[sampled.target];
+      const bool needs_original = queue.hints.empty();
+      if (needs_original) store_hint(sampled.holder, sampled.target, sampled.hint);
+      const std::uint64_t copies = needs_original ? further : further + 1;
+      const Bytes bytes{static_cast<std::int64_t>(copies) * sampled.hint.value.count};
+      queue.skipped += copies;
+      queue.skipped_bytes += bytes;
+      counters_.hints_stored += copies;
+      counters_.hints_waiting += copies;
+      counters_.hint_bytes_waiting += bytes;
+    }
+  }
+  repeated_hints_ = std::max(repeated_hints_, wanted);
+  counters_.most_hints_waiting = std::max(counters_.most_hints_waiting, counters_.hints_waiting);
+}
+
+void HintedHandoff::copy_skipped_hints(NodeId holder, HintQueue& queue) {
+  for (std::size_t i = 0; queue.skipped > 0 && queue.hints.size() <= kMaxHintsPerBatch; ++i) {
+    Hint copy = queue.hints[i];
+    copy.value = Bytes{queue.skipped_bytes.count / static_cast<std::int64_t>(queue.skipped--)};
+    queue.skipped_bytes = queue.skipped_bytes - copy.value;
+    enqueue_hint(holder, queue, copy);
+  }
 }
 
 void HintedHandoff::release_hint(NodeId holder, const Hint& hint) {
@@ -146,14 +193,18 @@ bool HintedHandoff::should_store_hint(NodeId target) {
                        simulation_.now() - cluster_.down_since(target) >
                            shards_.config().replication.repair.hint_window;
   if (expired) ++counters_.hints_expired;
+  if (expired && is_in_sample_) sampled_hints_.push_back({kNoNode, target});
   return !expired;
 }
 
 void HintedHandoff::drop_hints(NodeId holder, NodeId target, std::uint64_t& dropped_hint_count) {
-  std::deque<Hint>& hints = holders_[holder.index()].for_target[target].hints;
-  dropped_hint_count += hints.size();
-  for (const Hint& hint : hints) release_hint(holder, hint);
-  hints.clear();
+  HintQueue& queue = holders_[holder.index()].for_target[target];
+  dropped_hint_count += queue.hints.size() + queue.skipped;
+  for (const Hint& hint : queue.hints) release_hint(holder, hint);
+  queue.hints.clear();
+  counters_.hints_waiting -= std::exchange(queue.skipped, 0);
+  counters_.hint_bytes_waiting =
+      counters_.hint_bytes_waiting - std::exchange(queue.skipped_bytes, {});
 }
 
 Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
@@ -185,6 +236,7 @@ Task<Bytes> HintedHandoff::send_hint_batch(NodeId holder, NodeId target) {
   const std::uint32_t disk = holders_[holder.index()].disk;
   const std::deque<Hint>& hints = holders_[holder.index()].for_target[target].hints;
   if (hints.empty()) co_return Bytes{};
+  copy_skipped_hints(holder, holders_[holder.index()].for_target[target]);
   const ReplicaRequest request{{.request = batches_++}, holder, target};
   std::vector<Hint> batch;
   Bytes size = kHeader;
@@ -222,6 +274,7 @@ Task<Bytes> HintedHandoff::send_hint_batch(NodeId holder, NodeId target) {
   hop = network_.send(target, holder, kHeader, bits.b);
   if (const bool arrived = co_await hop; !arrived) co_return Bytes{};
   if (holders_[holder.index()].disk != disk) co_return Bytes{};
+  copy_skipped_hints(holder, holders_[holder.index()].for_target[target]);
   // The delivered hints are still at the front of the queue: others only append to it.
   std::deque<Hint>& left = holders_[holder.index()].for_target[target].hints;
   for (const Hint& hint : batch) {

@@ -33,6 +33,10 @@ namespace shardsim {
 /// Hints survive a crash of the fallback node, but not the loss of its disk.
 class HintedHandoff final : public ReplicaWork {
  public:
+  /// How long a coordinator waits for a replica to acknowledge a write: Cassandra's
+  /// write_request_timeout.
+  static constexpr Duration kWriteTimeout{2'000'000'000};
+
   HintedHandoff(Shards& shards, std::uint64_t seed);
 
   bool is_enabled() const { return on_; }
@@ -79,6 +83,9 @@ class HintedHandoff final : public ReplicaWork {
   struct HintQueue {
     std::deque<Hint> hints;
     bool delivery_running{};
+    // The hints of skipped writes, which become copies of the others just before their delivery.
+    std::uint64_t skipped{};
+    Bytes skipped_bytes{};
   };
   struct Holder {
     std::map<NodeId, HintQueue> for_target;
@@ -91,7 +98,17 @@ class HintedHandoff final : public ReplicaWork {
   static std::uint64_t record_and_holder_key(Versions::Index record, NodeId holder) {
     return (static_cast<std::uint64_t>(holder.value) << 32) | record;
   }
+  struct SampledHint {
+    NodeId holder{};  ///< kNoNode if it has expired
+    NodeId target{};
+    Hint hint{};
+  };
   void store_hint(NodeId holder, NodeId target, const Hint& hint);
+  void enqueue_hint(NodeId holder, HintQueue& queue, const Hint& hint);
+  /// Fills the next batch with copies, and keeps one more hint to copy from.
+  void copy_skipped_hints(NodeId holder, HintQueue& queue);
+  /// Stores the hints of the last sample again, `times` in all, for the writes that are skipped.
+  void repeat_sampled_hints(double times);
   void release_hint(NodeId holder, const Hint& hint);
   /// Drops all hints for `target`, and adds their number to `dropped_hint_count`.
   void drop_hints(NodeId holder, NodeId target, std::uint64_t& dropped_hint_count);
@@ -108,6 +125,9 @@ class HintedHandoff final : public ReplicaWork {
   std::map<NodeId, Permits> threads_;  ///< per-node limit on concurrent hint deliveries
   std::uint64_t batches_{};
   RepairReport counters_{};
+  bool is_in_sample_{};
+  std::vector<SampledHint> sampled_hints_;
+  std::uint64_t repeated_hints_{};
 };
 
 }  // namespace shardsim

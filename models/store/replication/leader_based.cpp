@@ -20,6 +20,10 @@ LeaderBased::LeaderBased(Shards& shards, std::uint64_t seed)
       leadership_(shards, seed,
                   [this](std::uint32_t group) { resume_replication_after_election(group); }) {
   cluster_.counters().add(redirects_);
+  cluster_.counters().add_skipped_state(
+      {.begin_sample = [] {},
+       .end_sample = [this] { skipped_requests_ = 0; },
+       .extrapolate = [this](double, double requests) { find_leaders_in_skipped_time(requests); }});
 }
 
 Located LeaderBased::locate_replica_group(const Route& route) const {
@@ -513,6 +517,7 @@ void LeaderBased::resume_replication_after_election(std::uint32_t replica_group)
                          cluster_[g.members[m]].is_up();
     if (m != g.leader && !current) mark_replica_lagging(replica_group, g.members[m]);
   }
+  has_moved_leaders_ = has_moved_leaders_ || g.leader != 0;
   if (g.leader != 0 && config_.leader.return_leaders_every && !restoring_leaders_)
     restore_preferred_leaders();
   commit_ready_entries({replica_group, leadership_.placement_epoch_count()});

@@ -122,6 +122,9 @@ class LeaderBased final : public Replication {
   /// Periodically transfers leadership back to each group's first member, until all groups are
   /// restored.
   Process restore_preferred_leaders();
+  /// Does what the first of so many skipped requests would do in each group that they reach: it
+  /// starts the election, or teaches the clients the new leader.
+  void find_leaders_in_skipped_time(double requests);
   Task<bool> transfer_catch_up_data(NodeId from, NodeId to, Bytes size);
   Task<bool> apply_missing_log_entry(GroupRef ref, NodeId node, Version version);
   /// Returns false if the group has no such set, or needs the node in it.
@@ -142,6 +145,8 @@ class LeaderBased final : public Replication {
   std::vector<bool> catching_up_;       ///< by node: whether catch_up_loop() is running
   std::uint32_t lagging_generation_{};  ///< group generation that lagging_groups_ refers to
   bool restoring_leaders_{};            ///< whether restore_preferred_leaders() runs
+  bool has_moved_leaders_{};
+  double skipped_requests_{};  ///< at the last effect of find_leaders_in_skipped_time()
   std::uint64_t last_write_{};
   std::uint64_t transfers_{};
   std::uint64_t redirects_{};

@@ -1,8 +1,10 @@
 // LeaderBased: catch-up of lagging members, and return of leadership to preferred leaders.
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "models/store/replication/leader_based.h"
+#include "sim/engine/portable_math.h"
 
 namespace shardsim {
 
@@ -157,6 +159,33 @@ Task<bool> LeaderBased::apply_missing_log_entry(GroupRef ref, NodeId node, Versi
   }
   mark_log_entry_stored(ref, node, version);
   co_return true;
+}
+
+void LeaderBased::find_leaders_in_skipped_time(double requests) {
+  // Visiting all groups is slow, so it waits until the requests have doubled.
+  if (requests <= 2 * skipped_requests_ || (cluster_.all_nodes_reachable() && !has_moved_leaders_))
+    return;
+  leadership_.refresh_replica_groups_for_epoch();
+  const std::vector<Located>& locations = leadership_.group_locations();
+  const double new_requests = requests - std::exchange(skipped_requests_, requests);
+  const double reached = 1 - portable::exp(-new_requests / static_cast<double>(locations.size()));
+  const auto seed = static_cast<std::uint64_t>((simulation_.now() - kStart).count());
+  for (std::size_t i = 0; i < locations.size(); ++i) {
+    if (uniform_unit_interval(mix64(seed, i)) >= reached) continue;
+    const Located& location = locations[i];
+    NodeId leader;
+    if (!leadership_.find_leader(location, leader)) {
+      leadership_.begin_election(leadership_.find_or_add_replica_group(location));
+    } else if (const std::uint32_t group = leadership_.find_replica_group(location);
+               group != Leadership::kNone) {
+      // Clients learn nothing if they pass over a node that is marked down and meet the leader.
+      const std::size_t known = leadership_[group].known;
+      const ReplicaSet& members = location.replicas;
+      if (cluster_.is_believed_up(members[known]) ||
+          members[(known + 1) % members.size()] != leader)
+        leadership_.update_cached_leader(location, leader);
+    }
+  }
 }
 
 Process LeaderBased::restore_preferred_leaders() {

@@ -5,12 +5,6 @@
 
 namespace shardsim {
 
-namespace {
-/// How long a coordinator waits for a replica to acknowledge a write: Cassandra's
-/// write_request_timeout.
-constexpr Duration kWriteTimeout = std::chrono::seconds{2};
-}  // namespace
-
 Leaderless::Leaderless(Shards& shards, std::uint64_t seed)
     : Replication(shards, seed),
       config_(shards.config().replication),
@@ -374,7 +368,7 @@ void Leaderless::schedule_hint_for_missed_write(const ReplicaRequest& request, V
 Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version version,
                                              Time sent_at) {
   const std::uint32_t incarnation = cluster_[request.from].incarnation();
-  co_await simulation_.until(std::max(simulation_.now(), sent_at + kWriteTimeout));
+  co_await simulation_.until(std::max(simulation_.now(), sent_at + HintedHandoff::kWriteTimeout));
   if (!cluster_[request.from].is_up() || cluster_[request.from].incarnation() != incarnation)
     co_return;
   const NodeId target = request.to;

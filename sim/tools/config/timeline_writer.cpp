@@ -89,7 +89,6 @@ class TimelineWriter {
     }
     if (run_.find("warmup") == nullptr)
       set_value(run_, "/warmup", json_time(std::min<Duration>(first / 2, std::chrono::seconds{1})));
-    if (run_.find("detail") == nullptr) set_value(run_, "/detail", JsonValue::of_string("all"));
     write_rate_steps();
     keep_normal_history(run_, normal_.config);
   }

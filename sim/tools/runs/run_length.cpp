@@ -9,8 +9,10 @@
 #include <utility>
 
 #include "sim/config/quantities.h"
+#include "sim/scenario/planned_changes.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/time_scales.h"
+#include "sim/scenario/timed_events.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/results/metric_labels.h"
 #include "sim/tools/results/schema_settings.h"
@@ -136,18 +138,27 @@ std::string sufficient_duration_text(const ConfigFile& config, const Pilot& pilo
                      keeps_warmup ? "" : " --set warmup=" + text_of(round_length_up(warmup_s)));
 }
 
+/// Whether a run that skips its steady stretches still knows the metric.
+bool is_known_after_skips(std::string_view metric) {
+  return is_independent_of_run_length(metric) || metric.starts_with("/metrics/recovery/");
+}
+
 bool leaves_sampling_open(const ConfigFile& config) {
   const Scenario& scenario = *config.first;
   const auto sets = [&](const char* setting) {
-    return value_at(config.points.front().config, setting) != nullptr;
+    return std::ranges::any_of(config.points, [&](const Point& point) {
+      return value_at(point.config, setting) != nullptr;
+    });
   };
-  // Sampling may widen the intervals of the timeline up to this length.
+  if (scenario.study() != nullptr || !config.expectations.empty() ||
+      std::ranges::any_of(std::array{"/detail", "/sample_above", "/challenge"}, sets) ||
+      !std::ranges::all_of(config.ranking_criteria().objective, is_known_after_skips, slo_metric))
+    return false;
+  // Sampling may widen the intervals of the timeline up to this length, or leave them empty.
   const Duration widest = scenario.duration / std::int64_t{kMinPlannedSamples};
-  return !config.swept && scenario.study() == nullptr && config.expectations.empty() &&
-         config.objective.empty() &&
-         !(sets("/metrics/interval") && scenario.metrics.interval < widest) &&
-         std::ranges::none_of(std::array{"/duration", "/detail", "/sample_above", "/challenge"},
-                              sets);
+  if (sets("/metrics/interval") && scenario.metrics.interval < widest) return false;
+  return !config.swept || (!timed_events_of(scenario).empty() && config.answer.empty() &&
+                           (config.rank_by.empty() || is_known_after_skips(config.rank_by)));
 }
 
 }  // namespace
@@ -209,17 +220,20 @@ std::vector<ConfigWarning> choose_sampling_and_warn(ConfigFile& config,
                                                     std::vector<RunEstimate>& estimates,
                                                     PilotGoal goal, std::uint32_t threshold) {
   if (!leaves_sampling_open(config)) return config_warnings(config, estimates, goal);
-  config.first->sample_above = threshold;
-  std::vector<ConfigWarning> warnings = config_warnings(config, estimates, goal);
-  const RunEstimate& run = estimates.back();
-  if (run.events < run.whole.events) {
-    set_value(config.points.front().config, "/sample_above",
-              JsonValue::of_number(std::to_string(threshold)));
+  ConfigFile sampled = config;
+  for (Point& point : sampled.points)
+    set_value(point.config, "/sample_above", JsonValue::of_number(std::to_string(threshold)));
+  sampled.first->sample_above = threshold;  // which both configs share
+  std::vector<ConfigWarning> warnings = config_warnings(sampled, estimates, goal);
+  if (std::ranges::any_of(estimates,
+                          [](const auto& run) { return run.events < run.whole.events; })) {
+    config.points = std::move(sampled.points);
   } else {
     config.first->sample_above.reset();
   }
   for (ConfigWarning& w : warnings) {
-    if (w.kind == Problem::Kind::long_run) w.instead = sufficient_duration_text(config, run.pilot);
+    if (w.kind == Problem::Kind::long_run && !config.swept)
+      w.instead = sufficient_duration_text(config, estimates.back().pilot);
   }
   return warnings;
 }

@@ -50,11 +50,11 @@ void set_run_length(ConfigFile& config, RunLength length);
 void convert_estimates_to_length(RunLength length, std::span<RunEstimate> estimates,
                                  std::vector<ConfigWarning>& warnings);
 
-/// The /sample_above that `run` gives a single run; a few seconds of CPU time.
+/// The /sample_above that `run` gives a single run or a timeline; a few seconds of CPU time.
 inline constexpr std::uint32_t kSingleRunEvents = 25'000'000;
 
-/// config_warnings() for `run` and `check`. A single run without a length, expectations and SLO
-/// gets /sample_above if that shortens it, and otherwise a note with a duration that suffices.
+/// config_warnings() for `run` and `check`. A single run or a timeline gets /sample_above if that
+/// shortens it and keeps what it asks for. Otherwise a note names a duration that suffices.
 std::vector<ConfigWarning> choose_sampling_and_warn(ConfigFile& config,
                                                     std::vector<RunEstimate>& estimates,
                                                     PilotGoal goal,

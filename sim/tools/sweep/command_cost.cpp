@@ -80,7 +80,7 @@ std::string what_shortens_sweep(const ConfigFile& config, const SweepCost& cost,
   } else if (search_lead_s > 0 || chooses_length) {
     ways.emplace_back(config.swept ? "fewer points (--set fixes a swept setting)"
                                    : "no max throughput in /show or /expect");
-  } else if (config.first->sample_above) {  // a given duration ends the default sampling
+  } else if (config.first->sample_above) {  // a somewhat shorter run has as many samples
     ways.emplace_back("a duration of a few seconds (--set duration=2s)");
     if (!config.first->events.empty() || config.first->warmup >= 2s)
       ways.back() += ", if the warm-up and the events fit into it";

@@ -158,11 +158,6 @@ TEST(SkippedLoad, ExtrapolationOverUnsimulatedTimeNeverDecreasesCounters) {
   load.extrapolate(all, 3);
   EXPECT_EQ(node.requests, 140U);
   EXPECT_EQ(node.busy_ns, 9000);
-  node = {};  // the warm-up has ended
-  load.reset_counter_baseline(all, 3);
-  load.extrapolate(all, 4);
-  EXPECT_EQ(node.requests, 10U);
-  EXPECT_EQ(node.busy_ns, 500);
 }
 
 TEST(RunCounters, CountersResetAfterWarmUpUnlessExempted) {
