@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <ranges>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -100,20 +102,46 @@ DataTable table_of_event_rows(const std::vector<EventRow>& rows) {
   return table;
 }
 
-DataTable table_of_recoveries(const std::vector<EventRow>& rows) {
-  DataTable table{{{"time to recover"}}};
-  std::vector<std::string> designs;
+/// The titles of the events in order of time; of many, only those with the slowest recoveries.
+std::vector<std::string> titles_of_worst_events(std::vector<EventRow> rows) {
+  constexpr std::size_t kMaxEvents = 6;
+  std::ranges::stable_sort(rows, std::greater{},
+                           [](const EventRow& row) { return severity_of_event(row.event); });
+  std::set<std::pair<double, std::string>> worst;
   for (const EventRow& row : rows) {
-    if (row.is_before) continue;
-    const std::string title = title_of_event(row);
-    const auto column = static_cast<std::size_t>(
-        std::ranges::find(table.columns, title, &TableColumn::title) - table.columns.begin());
-    if (column == table.columns.size()) table.columns.push_back({title, Align::right});
-    const auto design =
-        static_cast<std::size_t>(std::ranges::find(designs, row.design) - designs.begin());
-    if (design == designs.size()) table.rows.emplace_back(1, designs.emplace_back(row.design));
-    table.rows[design].resize(std::max(table.rows[design].size(), column + 1), TableCell{"-"});
-    table.rows[design][column] = recovery_text(row.event);
+    if (worst.size() < kMaxEvents) worst.emplace(row.event.at_s, title_of_event(row));
+  }
+  return std::ranges::to<std::vector>(std::views::values(worst));
+}
+
+/// A row for each design, with the errors and the worst p99 of all events.
+DataTable table_of_recoveries(std::vector<EventRow> rows) {
+  std::erase_if(rows, [](const EventRow& row) { return row.is_before; });
+  const std::vector<std::string> titles = titles_of_worst_events(rows);
+  const bool has_all = std::ranges::all_of(rows, [&](const EventRow& row) {
+    return std::ranges::contains(titles, title_of_event(row));
+  });
+  DataTable table{{{has_all ? "recovery from events" : "slowest recoveries"}}};
+  for (const std::string& title : titles) table.columns.push_back({title, Align::right});
+  table.columns.push_back({"all errors", Align::right});
+  table.columns.push_back({"worst p99", Align::right});
+  const auto is_same_design = [](const EventRow& a, const EventRow& b) {
+    return a.design == b.design;
+  };
+  for (const auto own : std::views::chunk_by(rows, is_same_design)) {
+    std::vector<TableCell>& cells = table.rows.emplace_back(1, own.front().design);
+    for (const std::string& title : titles) {
+      const auto row = std::ranges::find(own, title, title_of_event);
+      cells.emplace_back(row == own.end() ? "-" : recovery_text(row->event));
+    }
+    double errors = 0;
+    double worst_p99_us = NAN;
+    for (const EventRow& row : own) {
+      errors += row.event.errors;
+      worst_p99_us = std::fmax(worst_p99_us, row.event.worst_p99_us);
+    }
+    cells.emplace_back(readable_count(errors));
+    cells.emplace_back(std::isnan(worst_p99_us) ? "-" : format_value(kP99, worst_p99_us));
   }
   return table;
 }
@@ -133,6 +161,26 @@ const EventMetrics* worst_event_of(const PointRuns& design) {
       worst = &own->worst();
   }
   return worst;
+}
+
+std::string skipped_time_note(const Ranking& ranking) {
+  double min_share = 1;
+  double max_share = 0;
+  for (const PointRuns& design : ranking.points) {
+    for (const RunRecord* run : design.runs) {
+      if (const RunEvents* events = run->metrics.events()) {
+        min_share = std::min(min_share, 1 - events->skipped.share);
+        max_share = std::max(max_share, 1 - events->skipped.share);
+      }
+    }
+  }
+  if (min_share == 1) return {};
+  const std::string least = fmt::format("{:.0f}%", std::ceil(100 * min_share));
+  const std::string most = fmt::format("{:.0f}%", std::ceil(100 * max_share));
+  return fmt::format(
+      "Sampled: {} of the time was simulated, and steady stretches are extrapolated. --set "
+      "detail=all simulates every request.",
+      least == most ? least : least + " to " + most);
 }
 
 DataTable event_table(const RunEvents* run) {

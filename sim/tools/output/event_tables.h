@@ -15,6 +15,9 @@ DataTable event_table(const RunEvents* run);
 /// rows, and a cell has only the time to recover. No rows without events, or for a large sweep.
 DataTable events_by_design_table(const Ranking& ranking, const DesignNames& names, bool verbose);
 
+/// How much of the designs' runs was simulated; empty if none has skipped any time.
+std::string skipped_time_note(const Ranking& ranking);
+
 /// The event from which a design recovers slowest under any seed; null without events.
 const EventMetrics* worst_event_of(const PointRuns& design);
 

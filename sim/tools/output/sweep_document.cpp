@@ -471,6 +471,7 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
     if (!events.rows.empty())
       doc.blank_line().table(
           events, ranked.ranking.criteria.is_timeline ? TableIn::all_but_csv : TableIn::terminal);
+    doc.note(skipped_time_note(ranked.ranking));
   }
   doc.append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                  max_of("/metrics/workload/bad_rows")));
