@@ -124,7 +124,7 @@ LoadCounters view_struct_as_load_counters(Counters& c) {
 struct SkippedState {
   std::function<void()> begin_sample{};
   std::function<void()> end_sample{};
-  /// Gets the requests skipped since the sample: as a multiple of its own, and their number.
+  /// `requests` were skipped since the last sample, which is `ratio` times as many as it had.
   std::function<void(double ratio, double requests)> extrapolate{};
 };
 

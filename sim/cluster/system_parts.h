@@ -86,7 +86,7 @@ struct SystemSize {
   std::optional<double> latency_pairs{};
 };
 
-/// The stretches of a run in which something needs every request. Each includes those before it.
+/// The parts of a run in which a component cannot skip requests. Later values cover more time.
 enum class Stretch : std::uint8_t {
   adaptation,  ///< after the start and each change of the load, until the system has adapted
   failures,    ///< while requests fail
@@ -116,7 +116,8 @@ struct SampleRules {
   Duration rhythm{};
   /// How long after the start the system needs to adapt to the load, as by detecting hot keys.
   Duration adapts_in{};
-  /// How long a cache needs to fill, even if it adapts and so has no `effects_last`.
+  /// The longest TTL of the front caches. Unlike `effects_last`, it is set with hot-key detection
+  /// too.
   Duration fills_in{};
   /// Elections and the replacement of a node, which change the cluster.
   std::vector<FailureTimer> failure_timers{};

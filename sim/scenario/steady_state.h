@@ -19,7 +19,8 @@ namespace shardsim {
 /// No resource may be nearly saturated, since only that shows a mild overload.
 class SteadyStateTest {
  public:
-  /// Where recovery from events is judged, the limit is 90%, even with empty caches.
+  /// With `judges_recovery`, no resource may be over 90% busy even if all cache hits were misses.
+  /// Otherwise the limit is 98% of the measured load.
   SteadyStateTest(const Cluster& cluster, const System& system, bool judges_recovery)
       : cluster_(cluster),
         system_(system),

@@ -122,8 +122,8 @@ class LeaderBased final : public Replication {
   /// Periodically transfers leadership back to each group's first member, until all groups are
   /// restored.
   Process restore_preferred_leaders();
-  /// Does what the first of so many skipped requests would do in each group that they reach: it
-  /// starts the election, or teaches the clients the new leader.
+  /// Elections and clients' cached leaders are updated by requests. This applies both to the groups
+  /// that this number of skipped requests would have reached.
   void find_leaders_in_skipped_time(double requests);
   Task<bool> transfer_catch_up_data(NodeId from, NodeId to, Bytes size);
   Task<bool> apply_missing_log_entry(GroupRef ref, NodeId node, Version version);
