@@ -1,5 +1,4 @@
-// Separate from sampler.cpp, which is fully optimized: the JSON library would nearly double that
-// file's compile time.
+// The part of Sampler that reports its samples and their errors.
 #include <fmt/format.h>
 
 #include <cmath>
