@@ -7,8 +7,10 @@
 #include <cmath>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <vector>
 
 #include "sim/records/whole_file.h"
 #include "sim/scenario/pilot.h"
@@ -16,6 +18,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/results/statistics.h"
 #include "sim/tools/runs/run_length.h"
+#include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -110,6 +113,44 @@ TEST_F(Race, StoredSweepOfTheDefaultLengthRerunsAtThatLength) {
   const Spoken again = say({"run", "out", "--budget", "1000"});
   EXPECT_EQ(again.status, 0) << again.err;
   EXPECT_NE(again.out.find("3 of 3 results are the same"), std::string::npos) << again.out;
+}
+
+TEST_F(Race, SweepRunsOneSeedOfTheLengthThatRunChooses) {
+  std::ofstream{"c.json"} << three_rings();
+  const json summary = json::parse(say({"sweep", "c.json", "--json", "--out", "out"}).out);
+  ASSERT_EQ(summary["points"].size(), 3u);
+  const std::string file = summary["points"][0]["file"];
+  const double requests =
+      json::parse(read_entire_file("out/" + file))["metrics"]["requests"]["offered"];
+  // Another seed deviates by five standard deviations once in a million.
+  const double expected = 4000 * seconds(length_chosen_for(json::object()).value().measured);
+  EXPECT_NEAR(requests, expected, 5 * std::sqrt(expected));
+}
+
+TEST_F(Race, ProvisionalRecommendationChangesNoStoredResult) {
+  const ConfigFile config = config_from_text(
+      R"({"cluster": {"nodes": 10, "node": {"cores": 1}},
+          "workload": {"arrivals": {"rate": "1k/s"}, "keys": {"count": 2000}},
+          "challenge": {"at": "200ms", "adapt": "300ms", "window": "500ms", "min_requests": 100},
+          "designs": {"impatient": {"/clients/timeout": "10us"}, "patient": {}},
+          "challenges": {"slow": {"events": [{"slow": [1], "factor": 2}]}}})",
+      "c.json", {}, built_in());
+  const auto metrics_in = [](const std::string& folder) {
+    std::map<std::string, json> all;
+    for (const auto& file : std::filesystem::directory_iterator{folder}) {
+      if (file.path().extension() == ".json")
+        all[file.path().filename()] = json::parse(read_entire_file(file.path()))["metrics"];
+    }
+    return all;
+  };
+  std::vector<std::string> notes;
+  execute_sweep(config, {.folder = "early",
+                         .so_far = [&](const std::string& note) { notes.push_back(note); }});
+  execute_sweep(config, {.folder = "plain"});
+  ASSERT_EQ(notes.size(), 1u);
+  EXPECT_TRUE(notes[0].contains("\"patient\"")) << notes[0];
+  EXPECT_GE(metrics_in("plain").size(), 3u);
+  EXPECT_EQ(metrics_in("early"), metrics_in("plain"));
 }
 
 TEST(ChosenLength, CoversTheRarestOperationTheHighestPercentileAndEveryNode) {
