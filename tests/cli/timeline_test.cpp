@@ -195,6 +195,38 @@ TEST(PlayedTimeline, RecommendsTheSimplestDesignThatRecovers) {
   EXPECT_EQ(slow["meets_slo"][1], false);
 }
 
+// One node needs five times 25%. Its queue stays below a second, so every request meets this SLO.
+TEST(PlayedTimeline, ASingleDesignThatIsOverloadedFailsWithinItsSlo) {
+  const std::string said = command_with_events({"run", "-q"}, {"1s: slow node 3 5x"},
+                                               {"duration=3s", "clients.timeout=5s",
+                                                R"(slo=["p99 < 2s"])", R"(designs={"only": {}})"})
+                               .out;
+  EXPECT_TRUE(said.contains("The design fails")) << said;
+  EXPECT_FALSE(said.contains("SLO met")) << said;
+}
+
+TEST(PlayedTimeline, ListsTheSloMissesOfDesignsThatRecover) {
+  const std::string said =
+      command_with_events(
+          {"run"}, {"1s: slow node 3 5x for 1s"},
+          {"duration=4s",
+           R"(designs={"small": {}, "fast": {"cluster.node.service.get": "100us"}})"})
+          .out;
+  EXPECT_TRUE(said.contains("SLO missed until the recovery: small (")) << said;
+  EXPECT_TRUE(said.contains("Recommended: \"fast\"")) << said;
+}
+
+// Reads of 3 ms need 150% of seven nodes.
+TEST(PlayedTimeline, BlamesNoEventForADesignThatIsSaturatedBefore) {
+  const std::string said =
+      command_with_events(
+          {"run"}, {"1s: rate=2x for 1s"},
+          {"duration=3s", R"(designs={"plain": {}, "slow": {"cluster.node.service.get": "3ms"}})"})
+          .out;
+  EXPECT_TRUE(said.contains("slow (saturated before any event)")) << said;
+  EXPECT_TRUE(said.contains("3.50k ops/s to 7.00k ops/s")) << said;
+}
+
 // A seventh of the requests fail for 4 s, in an interval that ends when the node returns.
 TEST(PlayedTimeline, HealthyTimeDoesNotDiluteAnOutage) {
   for (const char* duration : {"duration=8s", "duration=100s"}) {

@@ -39,9 +39,9 @@ constexpr auto kSelectionOptions = std::to_array<SelectionOption>({
      "An event over time, in place of the challenges: '10s: zone outage for 20s', '40s: join=10%' "
      "(any challenge or strength that `explain SYSTEM` lists), '5s: crash node 3', '5s: slow node "
      "3 6x', '5s: restart node 3', '5s: restart all for 2s' (each node's downtime, by default 10s; "
-     "in turn, 5s apart), '5s: "
-     "rate=3x for 2s' or '5s: "
-     "rates.get=5x'; repeatable",
+     "in turn, 5s apart), '5s: rate=3x for 2s' or '5s: rates.get=5x'. Without 'for', a change "
+     "lasts "
+     "to the end; repeatable",
      "'TIME: WHAT'"},
 });
 

@@ -207,6 +207,14 @@ class TimelineWriter {
     set_value(event, "/" + words[0], JsonValue::of_array({option_value(words[2], "")}));
     if (is_slow) set_value(event, "/factor", json_real(*factor));
     add_timed_list("/events", JsonValue::of_array({event}));
+    if (entry_->lasts) return;
+    if (is_slow) {
+      lasting_slowdown_ = entry_;
+    } else {
+      append_unique(config_.notes.lines,
+                    "a crash without 'for' is permanent, and its replicas are replaced only after "
+                    "store.rebalance.replace_after, if that is set");
+    }
   }
 
   /// "restart node 3", "restart all"
@@ -219,6 +227,10 @@ class TimelineWriter {
     set_value(event, "/restart", JsonValue::of_array({JsonValue::of_string(words.back())}));
     add_timed_list("/events", JsonValue::of_array({event}));
     restart_ = entry_;
+    if (lasting_slowdown_ != nullptr)
+      append_unique(config_.notes.lines,
+                    fmt::format("no restart ends \"{}\"; give it a time with 'for'",
+                                lasting_slowdown_->what));
   }
 
   /// A multiple of `normal_per_s`, or a rate, as a multiple of that; NaN after an error.
@@ -377,9 +389,10 @@ class TimelineWriter {
   const ConfigErrors& errors_;
   const Point normal_{.config = run_, .values = {}};
   const double rate_{constant_rate_of(normal_, config_)};
-  const TimelineEntry* entry_{};    ///< the one that is being written
-  std::optional<Duration> lasts_;   ///< its duration, or that of its challenge
-  const TimelineEntry* restart_{};  ///< the last one
+  const TimelineEntry* entry_{};             ///< the one that is being written
+  std::optional<Duration> lasts_;            ///< its duration, or that of its challenge
+  const TimelineEntry* restart_{};           ///< the last one
+  const TimelineEntry* lasting_slowdown_{};  ///< the last one without an end
   Duration last_{};
   std::vector<RateChange> rate_changes_;
   std::map<std::string_view, const TimelineEntry*> timed_by_;

@@ -12,6 +12,7 @@
 #include "sim/metrics/move_times.h"
 #include "sim/tools/output/scorecard_text.h"
 #include "sim/tools/output/trade_offs.h"
+#include "sim/tools/results/design_names.h"
 #include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
@@ -120,6 +121,11 @@ std::string move_times_note(const Ranking& ranking, bool is_of_chosen) {
     const std::string from = move_time_text(move, *shortest);
     const std::string to = move_time_text(move, *longest);
     ranges.push_back(fmt::format("{} {}", move.name, from == to ? to : from + " to " + to));
+    if (from != to && ranking.criteria.is_timeline) {
+      ranges.back() +=
+          fmt::format(" ({} with \"{}\")", move_time_text(move, ranking.points[ranking.best]),
+                      DesignNames{ranking}.name(ranking.best));
+    }
   }
   if (ranges.empty()) return {};
   const bool is_one_of_several = card != nullptr && card->designs.size() > 1;

@@ -5,18 +5,24 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <optional>
 #include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "sim/config/readable.h"
+#include "sim/metrics/utilization_levels.h"
 #include "sim/tools/results/demand_text.h"
 #include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/slo.h"
 
 namespace shardsim {
 
 namespace {
+
+constexpr std::size_t kMaxDetailedDesigns = 3;
+constexpr std::size_t kMaxDesignsWithEvents = 24;
 
 struct EventRow {
   std::string design{};
@@ -45,7 +51,7 @@ RunEvents worst_events_over_seeds(const PointRuns& design) {
 
 std::vector<EventRow> rows_of_events(const RunEvents& run, const std::string& design) {
   std::vector<EventRow> rows;
-  if (run.before) rows.push_back({design, *run.before, true});
+  if (run.before && !run.events.empty()) rows.push_back({design, *run.before, true});
   for (const EventMetrics& event : run.events) rows.push_back({design, event});
   return rows;
 }
@@ -65,10 +71,10 @@ DataTable table_of_event_rows(const std::vector<EventRow>& rows) {
     if (has_design) table.rows.emplace_back(1, "  " + rows[i].design);
     places.push_back(table.rows.size() - 1);
   }
-  const auto add = [&](const char* title, Align align,
+  const auto add = [&](const std::string& title, Align align,
                        const std::function<std::string(const EventRow&)>& text_of_row) {
     if (std::ranges::all_of(rows, &std::string::empty, text_of_row)) return;
-    table.columns.push_back({title, align});
+    table.columns.push_back({.title = title, .align = align, .optional = title == "p99"});
     for (std::vector<TableCell>& cells : table.rows) cells.emplace_back("");
     for (std::size_t i = 0; i < rows.size(); ++i)
       table.rows[places[i]].back() = text_of_row(rows[i]).empty() ? "-" : text_of_row(rows[i]);
@@ -76,6 +82,10 @@ DataTable table_of_event_rows(const std::vector<EventRow>& rows) {
   add("recovery", Align::right,
       [](const EventRow& r) { return r.is_before ? "" : recovery_text(r.event); });
   add("errors", Align::right, [](const EventRow& r) { return readable_count(r.event.errors); });
+  add("p99", Align::right, [](const EventRow& r) {
+    const auto judged = r.event.judged_values.find(kP99);
+    return judged == r.event.judged_values.end() ? "" : format_value(kP99, judged->second);
+  });
   add("worst p99", Align::right, [](const EventRow& r) {
     return std::isnan(r.event.worst_p99_us) ? "" : format_value(kP99, r.event.worst_p99_us);
   });
@@ -114,14 +124,24 @@ std::vector<std::string> titles_of_worst_events(std::vector<EventRow> rows) {
   return std::ranges::to<std::vector>(std::views::values(worst));
 }
 
+/// The rows of the events that some design needs time to recover from. A design that is saturated
+/// before the events says nothing about them.
+std::vector<EventRow> rows_with_recoveries(const std::vector<EventRow>& rows) {
+  std::vector<EventRow> slow;
+  std::optional<std::string> saturated;
+  for (const EventRow& row : rows) {
+    if (row.is_before && row.event.demand > kSaturated) saturated = row.design;
+    if (!row.is_before && row.design != saturated && row.event.recovery_s != 0) slow.push_back(row);
+  }
+  return slow;
+}
+
 /// A row for each design, with the errors and the worst p99 of all events.
 DataTable table_of_recoveries(std::vector<EventRow> rows) {
+  const std::vector<std::string> titles = titles_of_worst_events(rows_with_recoveries(rows));
   std::erase_if(rows, [](const EventRow& row) { return row.is_before; });
-  const std::vector<std::string> titles = titles_of_worst_events(rows);
-  const bool has_all = std::ranges::all_of(rows, [&](const EventRow& row) {
-    return std::ranges::contains(titles, title_of_event(row));
-  });
-  DataTable table{{{has_all ? "recovery from events" : "slowest recoveries"}}};
+  DataTable table{{{"slowest recoveries"}}};
+  if (titles.empty()) table.columns.push_back({"any event", Align::right});
   for (const std::string& title : titles) table.columns.push_back({title, Align::right});
   table.columns.push_back({"all errors", Align::right});
   table.columns.push_back({"worst p99", Align::right});
@@ -130,6 +150,10 @@ DataTable table_of_recoveries(std::vector<EventRow> rows) {
   };
   for (const auto own : std::views::chunk_by(rows, is_same_design)) {
     std::vector<TableCell>& cells = table.rows.emplace_back(1, own.front().design);
+    if (titles.empty()) {
+      const auto severity = [](const EventRow& row) { return severity_of_event(row.event); };
+      cells.emplace_back(recovery_text(std::ranges::max_element(own, {}, severity)->event));
+    }
     for (const std::string& title : titles) {
       const auto row = std::ranges::find(own, title, title_of_event);
       cells.emplace_back(row == own.end() ? "-" : recovery_text(row->event));
@@ -163,6 +187,22 @@ const EventMetrics* worst_event_of(const PointRuns& design) {
   return worst;
 }
 
+std::string event_columns_note(std::span<const Expectation> slo) {
+  return fmt::format(
+      "A recovery lasts from the event until errors and backlogs are as usual, and {}. {}The worst "
+      "p99 is that of the slowest operation at the worst moment, and demand is the load of the "
+      "busiest resource.",
+      slo.empty() ? "p99 is within twice the usual" : slo_list_text(slo),
+      slo.empty() ? "" : "The SLO applies to all requests up to 5s after that. ");
+}
+
+bool is_saturated_before_events(const PointRuns& design) {
+  return std::ranges::any_of(design.runs, [](const RunRecord* run) {
+    const RunEvents* own = run->metrics.events();
+    return own != nullptr && own->before && own->before->demand > kSaturated;
+  });
+}
+
 std::string skipped_time_note(const Ranking& ranking) {
   double min_share = 1;
   double max_share = 0;
@@ -187,9 +227,25 @@ DataTable event_table(const RunEvents* run) {
   return run == nullptr ? DataTable{} : table_of_event_rows(rows_of_events(*run, ""));
 }
 
+DataTable events_of_best_design_table(const Ranking& ranking, const DesignNames& names,
+                                      bool verbose) {
+  if (verbose || ranking.points.size() <= kMaxDetailedDesigns || ranking.groups.size() != 1)
+    return {};
+  std::vector<EventRow> rows =
+      rows_of_events(worst_events_over_seeds(ranking.points[ranking.best]), "");
+  if (rows.empty()) return {};
+  const std::vector<std::string> titles =
+      titles_of_worst_events({rows.begin() + (rows[0].is_before ? 1 : 0), rows.end()});
+  const std::size_t omitted = std::erase_if(rows, [&](const EventRow& row) {
+    return !row.is_before && !std::ranges::contains(titles, title_of_event(row));
+  });
+  DataTable table = table_of_event_rows(rows);
+  table.columns[0].title = fmt::format("{} with \"{}\"", omitted > 0 ? "worst events" : "events",
+                                       names.name(ranking.best));
+  return table;
+}
+
 DataTable events_by_design_table(const Ranking& ranking, const DesignNames& names, bool verbose) {
-  constexpr std::size_t kMaxDetailedDesigns = 3;
-  constexpr std::size_t kMaxDesignsWithEvents = 24;
   if (ranking.points.size() > kMaxDesignsWithEvents) return {};
   std::vector<EventRow> rows;
   for (std::size_t d = 0; d < ranking.points.size(); ++d)

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <span>
 #include <string>
 
 #include "sim/metrics/event_metrics.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/results/design_names.h"
+#include "sim/tools/results/expectations.h"
 
 namespace shardsim {
 
@@ -12,8 +14,17 @@ namespace shardsim {
 DataTable event_table(const RunEvents* run);
 
 /// The events by designs, each under its worst seed. With more than three designs, these are the
-/// rows, and a cell has only the time to recover. No rows without events, or for a large sweep.
+/// rows, and the columns are the events that take time to recover from. No rows without events, or
+/// for a large sweep.
 DataTable events_by_design_table(const Ranking& ranking, const DesignNames& names, bool verbose);
+
+/// The slowest events of the best design in full, if events_by_design_table() has only recoveries.
+DataTable events_of_best_design_table(const Ranking& ranking, const DesignNames& names,
+                                      bool verbose);
+
+std::string event_columns_note(std::span<const Expectation> slo);
+
+bool is_saturated_before_events(const PointRuns& design);
 
 /// How much of the designs' runs was simulated; empty if none has skipped any time.
 std::string skipped_time_note(const Ranking& ranking);

@@ -39,9 +39,9 @@ void ProgressBar::log_periodically(const std::stop_token& stop) {
     never_notified.wait_until(lock, stop, command_start + elapsed, [] { return false; });
     if (stop.stop_requested()) return;
     // Unlike the terminal's stream, stdio is safe to use beside the command's own thread.
-    const std::string text =
-        fmt::format("shardsim: progress: {:.0f}% after {}s{}{}\n", 100 * fraction_done_,
-                    elapsed.count(), note_.empty() ? "" : ", ", note_);
+    const std::string text = fmt::format("shardsim: progress: {:.0f}% after {}s{}{}\n",
+                                         std::min(99.0, 100 * fraction_done_), elapsed.count(),
+                                         note_.empty() ? "" : ", ", note_);
     static_cast<void>(std::fputs(text.c_str(), stderr));
   }
 }

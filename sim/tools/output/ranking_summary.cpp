@@ -62,7 +62,7 @@ class RankingWriter {
     for (const SmallestCluster& s : r_.smallest) write_smallest_cluster(s);
     if (r_.criteria.is_timeline) {
       for (const std::string& line : r_.criteria.notes.lines)
-        out_.lines.push_back({Kind::caveat, line});
+        out_.lines.push_back({Kind::caveat, "Note: " + line});
     }
     return std::move(out_);
   }
@@ -172,6 +172,17 @@ class RankingWriter {
                          })));
   }
 
+  /// A timeline recommends by recovery, so these misses disqualify no design.
+  void write_misses_until_recovery(const RankedGroup& group) {
+    Designs misses = designs_disqualified_for(group, DesignFlag::none);
+    std::erase_if(misses,
+                  [&](std::size_t d) { return meets_slo(r_.criteria.objective, r_.points[d]); });
+    if (misses.empty()) return;
+    add_line("SLO missed until the recovery: " + format_design_list(misses, [&](std::size_t d) {
+               return fmt::format("{} ({})", design_label(d), worst_slo_check(d).text());
+             }));
+  }
+
   void write_failed_checks(const RankedGroup& group, DesignFlag flag, const char* heading) {
     const Designs designs = designs_disqualified_for(group, flag);
     if (designs.empty()) return;
@@ -201,6 +212,7 @@ class RankingWriter {
                !r_.criteria.recommends_by_recovery()) {
       add_line("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
+    if (r_.criteria.recommends_by_recovery()) write_misses_until_recovery(group);
     write_refused_calls(group);
     if (const Designs d = designs_disqualified_for(group, DesignFlag::more_errors); !d.empty()) {
       add_line(fmt::format(
@@ -214,8 +226,10 @@ class RankingWriter {
     const auto label = [&](std::size_t design) { return design_label(design); };
     if (const Designs d = designs_disqualified_for(group, DesignFlag::never_recovers); !d.empty()) {
       add_line("No recovery, so ranked last: " + format_design_list(d, [&](std::size_t design) {
+                 const PointRuns& runs = r_.points[design];
                  return fmt::format("{} ({})", label(design),
-                                    worst_event_of(r_.points[design])->name);
+                                    is_saturated_before_events(runs) ? "saturated before any event"
+                                                                     : worst_event_of(runs)->name);
                }));
     }
     if (const Designs d = designs_disqualified_for(group, DesignFlag::loses_data); !d.empty())
@@ -431,9 +445,10 @@ class RankingWriter {
     }
     if (!items.empty()) add_line(fmt::format("Summary: {}", fmt::join(items, ", ")));
     if (r_.criteria.is_timeline) write_slowest_recovery(0);
-    if (r_.criteria.objective.empty()) return;
-    add_line(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
-                         describe_slo_status(0)));
+    if (!r_.criteria.objective.empty())
+      append_unique(out_.metrics, slo_metric(*worst_slo_check(0).part));
+    const std::string verdict = verdict_line(r_.points[0], r_.criteria.objective);
+    if (!verdict.empty()) add_line(verdict);
   }
 
   void write_design_group_ranking(const RankedGroup& group) {

@@ -544,19 +544,8 @@ Document run_summary(const Result& result, std::span<const Expectation> slo, Ver
   doc.append(verdicts_document(result.expect));
   // The bounds of a challenge include the SLO.
   if (run.metrics.challenge() != nullptr) return doc.summary(challenge_run_line(run));
-  const std::vector<SloCheck> checks = check_slo(slo, {.values = {}, .runs = {&run}});
-  std::vector<std::string> parts;
-  for (const SloCheck& check : checks) {
-    if (check.met() == checks.front().met()) parts.push_back(check.text());
-  }
-  const Judgment verdict =
-      is_study_result(result) ? Judgment{} : judge_runs({.values = {}, .runs = {&run}}, slo);
-  const bool misses_slo = !checks.empty() && !checks.front().met();
-  if (misses_slo || (verdict.holds() && !checks.empty()))
-    return doc.summary((misses_slo ? "SLO missed: " : "SLO met: ") + join_with_commas(parts));
-  if (verdict.holds() || run.measured_no_request()) return doc;
-  return doc.summary("The design fails: " + verdict.reason() +
-                     (checks.empty() ? "" : "; " + join_with_commas(parts)));
+  const std::string verdict = verdict_line({.values = {}, .runs = {&run}}, slo);
+  return verdict.empty() ? doc : doc.summary(verdict);
 }
 
 std::string run_summary_text(const Result& result, std::span<const Expectation> slo) {

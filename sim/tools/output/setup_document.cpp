@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <vector>
 
 #include "sim/config/quantities.h"
 #include "sim/products/products.h"
@@ -135,8 +136,18 @@ std::string closed_loop_text(const SetupSettings& setup) {
 std::string arrival_rate_text(const SetupSettings& setup) {
   const ResolvedValue* v = setup.find_setting("/workload/arrivals/rate");
   if (v == nullptr || setup.is_swept(v->pointer)) return {};
-  const Parsed<Rate> constant = parse_rate(parse_json(v->value, v->pointer));
-  return constant.value ? format_rate(constant.value->per_second) : "a changing rate";
+  const JsonValue rate = parse_json(v->value, v->pointer);
+  if (const std::optional<Rate> constant = parse_rate(rate).value)
+    return format_rate(constant->per_second);
+  std::vector<double> steps;
+  for (const JsonValue& step : rate.elements) {
+    if (step.elements.size() == 2)
+      steps.push_back(parse_rate(step.elements[1]).value.value_or(Rate{0}).per_second);
+  }
+  if (steps.empty()) return "a changing rate";
+  const auto [lowest, highest] = std::ranges::minmax(steps);
+  return lowest == highest ? format_rate(highest)
+                           : format_rate(lowest) + " to " + format_rate(highest);
 }
 
 std::string describe_offered_load(const SetupSettings& setup) {

@@ -113,12 +113,31 @@ Document designs_document(const RankedSweep& ranked, const Decision& decision, V
   const std::size_t requested =
       decision.designs.columns.size() - static_cast<std::size_t>(unrequested);
   Document doc = table_with_dropped_columns(decision.designs, requested, level);
-  if (!decision.queries.rows.empty())
-    doc.blank_line().append(table_with_dropped_columns(decision.queries, SIZE_MAX, level));
-  doc.chart([tables = std::vector{decision.designs, decision.queries}, level](const Terminal& t) {
+  // The answer of a timeline is its table of events, which the steady state must not bury.
+  const bool has_details =
+      level == Verbosity::verbose || !ranked.ranking.criteria.recommends_by_recovery();
+  const DataTable queries = has_details ? decision.queries : DataTable{};
+  if (!queries.rows.empty())
+    doc.blank_line().append(table_with_dropped_columns(queries, SIZE_MAX, level));
+  doc.chart([tables = std::vector{decision.designs, queries}, level](const Terminal& t) {
     return legend_of_visible_marks(tables, t, level);
   });
-  return doc.append(busiest_nodes_document(ranked, level));
+  return has_details ? doc.append(busiest_nodes_document(ranked, level)) : doc;
+}
+
+Document events_document(const Ranking& ranking, Verbosity level) {
+  const DesignNames names{ranking};
+  const bool verbose = level == Verbosity::verbose;
+  const DataTable events = events_by_design_table(ranking, names, verbose);
+  Document doc;
+  if (!events.rows.empty()) {
+    const bool is_timeline = ranking.criteria.is_timeline;
+    doc.blank_line().table(events, is_timeline ? TableIn::all_but_csv : TableIn::terminal);
+    const DataTable of_best = events_of_best_design_table(ranking, names, verbose);
+    if (is_timeline && !of_best.rows.empty()) doc.blank_line().table(of_best, TableIn::terminal);
+    doc.note(event_columns_note(ranking.criteria.objective));
+  }
+  return doc.note(skipped_time_note(ranking));
 }
 
 /// Says so if the designs are ranked by an unconfirmed max throughput.
@@ -466,12 +485,7 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
         .note(table_legend_text(ranked))
         .append(estimate_note(ranked.ranking))
         .note("Values that share a letter do not differ significantly.", Verbosity::verbose);
-    const DataTable events = events_by_design_table(ranked.ranking, DesignNames{ranked.ranking},
-                                                    level == Verbosity::verbose);
-    if (!events.rows.empty())
-      doc.blank_line().table(
-          events, ranked.ranking.criteria.is_timeline ? TableIn::all_but_csv : TableIn::terminal);
-    doc.note(skipped_time_note(ranked.ranking));
+    doc.append(events_document(ranked.ranking, level));
   }
   doc.append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                  max_of("/metrics/workload/bad_rows")));

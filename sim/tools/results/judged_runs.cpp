@@ -10,6 +10,7 @@
 #include "sim/scenario/time_scales.h"
 #include "sim/tools/results/harms.h"
 #include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/selection.h"
 #include "sim/tools/results/slo.h"
 
 namespace shardsim {
@@ -111,6 +112,21 @@ Measurement measurement_of(const PointRuns& point, std::span<const Expectation> 
       seen.growing_backlog = m.heading;
   }
   return seen;
+}
+
+std::string verdict_line(const PointRuns& point, std::span<const Expectation> slo) {
+  const std::vector<SloCheck> checks = check_slo(slo, point);
+  std::vector<std::string> parts;
+  for (const SloCheck& check : checks) {
+    if (check.met() == checks.front().met()) parts.push_back(check.text());
+  }
+  const std::string bounds = join_with_commas(parts);
+  if (!checks.empty() && !checks.front().met()) return "SLO missed: " + bounds;
+  const Judgment verdict =
+      std::isnan(point.mean(kOfferedRequests)) ? Judgment{} : judge_runs(point, slo);
+  if (verdict.holds()) return checks.empty() ? "" : "SLO met: " + bounds;
+  if (point.measured_no_request()) return {};
+  return "The design fails: " + verdict.reason() + (checks.empty() ? "" : "; " + bounds);
 }
 
 ChallengeOutcome outcome_of(const MetricValues& metrics, std::span<const Expectation> slo) {

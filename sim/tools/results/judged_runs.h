@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <span>
+#include <string>
 
 #include "sim/metrics/challenge_metrics.h"
 #include "sim/metrics/design_checks.h"
@@ -21,6 +22,10 @@ std::optional<ValueAfterEvent> errors_only_after_event(const PointRuns& point,
 inline Judgment judge_runs(const PointRuns& point, std::span<const Expectation> slo) {
   return judge(measurement_of(point, slo), goal_of(slo));
 }
+
+/// "SLO met: ...", "SLO missed: ..." or "The design fails: ...". Empty if a design without an SLO
+/// passes. A study, which has no requests, can only miss its SLO.
+std::string verdict_line(const PointRuns& point, std::span<const Expectation> slo);
 
 /// The verdict of one run. A cell has stored its own, and any other run is judged against `slo`.
 ChallengeOutcome outcome_of(const MetricValues& metrics, std::span<const Expectation> slo);

@@ -80,6 +80,9 @@ std::string what_shortens_sweep(const ConfigFile& config, const SweepCost& cost,
   } else if (search_lead_s > 0 || chooses_length) {
     ways.emplace_back(config.swept ? "fewer points (--set fixes a swept setting)"
                                    : "no max throughput in /show or /expect");
+  } else if (config.first->recovery
+                 .is_timeline()) {  // its time depends on the events, not on their distance
+    ways.emplace_back("fewer events, or fewer nodes at the same load per node");
   } else if (config.first->sample_above) {  // a somewhat shorter run has as many samples
     ways.emplace_back("a duration of a few seconds (--set duration=2s)");
     if (!config.first->events.empty() || config.first->warmup >= 2s)
