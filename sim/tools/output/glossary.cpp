@@ -149,6 +149,9 @@ std::vector<GlossaryEntry> terms_and_labels() {
       {{"time to recover"},
        "The time from an event until the SLO and the error bound hold again, and backlogs and hit "
        "ratios are back. Without an SLO on latency, p99 may be twice that before the events."},
+      {{"slowest recoveries", "any event"},
+       "Each design's time to recover from the events that take longest, or from any event if "
+       "none takes time."},
       {{"min hits"}, "The lowest hit ratio of the front caches between an event and the next."},
       {{"peak backlog"}, "The highest level of a lag or backlog that an event has raised."},
       {{"later miss at"},
