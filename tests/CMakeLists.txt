@@ -104,17 +104,21 @@ foreach(folder IN LISTS folders)
   # RapidCheck uses the last value of a parameter, so the caller's RC_PARAMS override these defaults.
   set(rapidcheck "RC_PARAMS=string_prepend:seed=1 max_success=1000 ")
   if(SHARDSIM_TESTS_TOGETHER)
-    foreach(part RANGE 3)
-      add_test(
-        NAME ${folder}.${part}
-        COMMAND ${test} --gtest_brief=1 --gtest_filter=-*Slow.*:${not_sanitized}
-        WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-      set_tests_properties(
-        ${folder}.${part}
-        PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
-                   "GTEST_TOTAL_SHARDS=4;GTEST_SHARD_INDEX=${part}" ENVIRONMENT_MODIFICATION
-                   ${rapidcheck})
-    endforeach()
+    function(add_parts name filter)
+      foreach(part RANGE 3)
+        add_test(
+          NAME ${name}.${part}
+          COMMAND ${test} --gtest_brief=1 --gtest_filter=${filter}
+          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+        set_tests_properties(
+          ${name}.${part}
+          PROPERTIES LABELS ${label} TIMEOUT 600 ENVIRONMENT
+                     "GTEST_TOTAL_SHARDS=4;GTEST_SHARD_INDEX=${part}" ENVIRONMENT_MODIFICATION
+                     ${rapidcheck})
+      endforeach()
+    endfunction()
+    add_parts(${folder} "-*Slow.*:${not_sanitized}:${medium}:${slow}")
+    add_parts(${folder}.longer "${medium}:${slow}-*Slow.*:${not_sanitized}")
     continue()
   endif()
   function(discover filter label timeout_s)
@@ -221,6 +225,13 @@ if(TARGET shardsim_cli)
   endforeach()
   set_tests_properties(cli.EveryCommandMakesEveryStatement random.RelationsHoldOnAllSystems random.CellsAgreeWithLongRuns
                        random.RelationsHoldForMaxThroughput PROPERTIES LABELS "property;medium" TIMEOUT 600)
+  # These take over 15 s each, and CI has no time for them.
+  set(longest problems.summary problems.sizing problems.defaults problems.screens problems.limits problems.shortcuts
+              random.SizesObeyTheLaws random.CommandsAgreeWithLongRuns random.CellsAgreeWithLongRuns)
+  foreach(system kv_store time_series feed video)
+    list(APPEND longest released.FilesOnEachProduct.${system})
+  endforeach()
+  set_tests_properties(${longest} PROPERTIES LABELS slow)
   add_test(NAME random.QuickAndAlternativesAgreeWithFullScorecards
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/recommendations.py $<TARGET_FILE:shardsim_cli> --seeds 1 2 3 4 5 6)
   set_tests_properties(random.QuickAndAlternativesAgreeWithFullScorecards PROPERTIES LABELS slow TIMEOUT 1200)
