@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/output/document.h"
 #include "sim/tools/search/capacity.h"
 
 // What `capacity` says of each design's SizedCluster.

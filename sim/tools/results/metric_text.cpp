@@ -10,6 +10,7 @@
 #include "sim/config/parse_double.h"
 #include "sim/config/readable.h"
 #include "sim/config/text.h"
+#include "sim/metrics/headline_metrics.h"
 
 namespace shardsim {
 
