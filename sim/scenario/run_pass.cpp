@@ -176,7 +176,7 @@ class RunPass {
     }
   }
 
-  /// The watch of the window decides only at its own looks, so that the slices change no result.
+  /// WindowWatch is consulted only at times that it chooses, so progress reports change no result.
   void simulate_until_next_look(Time latest) {
     const Time look =
         has_skipped_in_window() ? latest : std::min(latest, kStart + watch_->next_look());
@@ -357,7 +357,7 @@ class RunPass {
     input.bytes_stored = static_cast<double>(input.system.bytes_stored.count);
     input.bytes_read = static_cast<double>(input.system.bytes_read.count);
     input.bytes_fetched = static_cast<double>(input.system.bytes_fetched.count);
-    // The expected popularity lacks the hot keys of extra requests.
+    // The workload's key distribution omits the hot keys that a challenge's extra requests add.
     if (!window.has_phases || workload_->needs_every_request().empty())
       input.popularity = &workload_->popularity();
     input.key_count = workload_->key_count();

@@ -113,7 +113,7 @@ Document designs_document(const RankedSweep& ranked, const Decision& decision, V
   const std::size_t requested =
       decision.designs.columns.size() - static_cast<std::size_t>(unrequested);
   Document doc = table_with_dropped_columns(decision.designs, requested, level);
-  // The answer of a timeline is its table of events, which the steady state must not bury.
+  // A timeline prints the tables by query only with --verbose, so that its events stand out.
   const bool has_details =
       level == Verbosity::verbose || !ranked.ranking.criteria.recommends_by_recovery();
   const DataTable queries = has_details ? decision.queries : DataTable{};
