@@ -153,6 +153,7 @@ NodeId Cluster::add_node(std::uint32_t vacated) {
   is_out_of_service_.push_back(0);
   planned_stops_.emplace_back();
   silent_since_.push_back(kStart);
+  responsive_since_.push_back(kStart);
   suspected_from_.push_back(kNever);
   left_at_.push_back(kNever);
   return id;
@@ -226,6 +227,7 @@ void Cluster::record_liveness_change(NodeId id, bool is_unresponsive) {
     return;
   }
   --silent_;
+  responsive_since_[i] = simulation_.now();
   if (simulation_.now() >= suspected_from_[i]) {
     ++detection_.suspected;
     detection_.taken += suspected_from_[i] - silent_since_[i];

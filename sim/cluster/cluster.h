@@ -212,6 +212,8 @@ class Cluster {
   const FailureDetector& failure_detector() const { return detector_; }
   /// When the node last became unresponsive; the start of the run if it never did.
   Time down_since(NodeId node) const { return silent_since_[node.index()]; }
+  /// When the node last became responsive again; the start of the run if it never did.
+  Time up_since(NodeId node) const { return responsive_since_[node.index()]; }
 
   /// The node's weight, rack and zone, as placement input.
   Member placement_member(NodeId id) const;
@@ -248,6 +250,7 @@ class Cluster {
   std::vector<PlannedStops> planned_stops_;
   std::vector<char> is_out_of_service_;
   std::vector<Time> silent_since_;
+  std::vector<Time> responsive_since_;
   std::vector<Time> suspected_from_;  ///< by node: when it is marked down; kNever while responsive
   DetectionTally detection_;
   std::vector<Time> left_at_;

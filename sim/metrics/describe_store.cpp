@@ -194,6 +194,15 @@ void describe_repairs(const RepairReport& repairs, MetricSink& sink) {
                  "Size of the undelivered hints.");
     sink.integer("most_waiting", repairs.most_hints_waiting, "Peak hint backlog.");
   });
+  sink.object_if(
+      repairs.catch_up_s.has_value(), "catch_up",
+      "Present only if a node has returned that hints or a log bring up to date, or nothing.", [&] {
+        sink.number("longest_s", repairs.catch_up_s.value_or(kUnknown),
+                    "The longest time from a node's return until it has the writes that it missed; "
+                    "infinite if the run ends before.",
+                    kLatency);
+        sink.called("the longest time to catch up", "catch-up time");
+      });
   sink.object("anti_entropy", "Anti-entropy repair by Merkle tree comparison.", [&] {
     sink.integer("exchanges", repairs.exchanges, "Tree comparisons between two replicas.");
     sink.integer("skipped", repairs.exchanges_skipped,

@@ -131,6 +131,9 @@ void describe_events(const RunEvents& run, MetricSink& sink) {
             run.before.has_value(), "before",
             "The time from the warm-up to the first event; present only if it has requests.",
             [&] { describe_time_between_events(run.before.value_or(EventMetrics{}), sink); });
+        sink.flag("is_cut_short", run.is_cut_short,
+                  "Whether the run has ended early, since the cluster was overloaded before the "
+                  "first event, and no event could relieve it.");
         sink.object_if(!run.skipped.from_s.empty(), "skipped",
                        "Steady stretches in which no request was simulated; present only if there "
                        "are any.",
@@ -150,6 +153,7 @@ RunEvents events_of(const nlohmann::ordered_json& metrics) {
     run.events.push_back(event_from_json(event));
   if (metrics["recovery"].contains("before"))
     run.before = event_from_json(metrics["recovery"]["before"]);
+  run.is_cut_short = metrics["recovery"].value("is_cut_short", false);
   if (const auto skipped = metrics["recovery"].find("skipped");
       skipped != metrics["recovery"].end())
     run.skipped = {skipped->value("from_s", std::vector<double>{}),

@@ -46,6 +46,7 @@ struct RunEvents {
   std::vector<EventMetrics> events{};
   std::optional<double> shift_at_s{};  ///< see SystemReport::load_shift
   SkippedTime skipped{};
+  bool is_cut_short{};  ///< whether an overload before the first event has ended the run
 
   /// The event with the longest recovery, and then the worst p99. There must be one.
   const EventMetrics& worst() const;

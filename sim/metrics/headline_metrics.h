@@ -72,6 +72,7 @@ inline constexpr const char* kBusiestNode = "/metrics/hotspot/node/hottest/0/id"
 inline constexpr const char* kDemandIsCapped = "/metrics/demand/is_lower_bound";
 inline constexpr const char* kDemandIsUpperBound = "/metrics/demand/is_upper_bound";
 inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
+inline constexpr const char* kCatchUpTime = "/metrics/replication/catch_up/longest_s";
 inline constexpr const char* kStaleReads = "/metrics/replication/stale_fraction";
 /// Of all events together; absent without events.
 inline constexpr const char* kRecoveryTime = "/metrics/recovery/time_s";

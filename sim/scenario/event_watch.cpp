@@ -9,6 +9,7 @@
 #include "sim/metrics/utilization_levels.h"
 #include "sim/scenario/challenge_bounds.h"
 #include "sim/scenario/excess_demand.h"
+#include "sim/scenario/time_scales.h"
 #include "sim/scenario/timed_events.h"
 
 namespace shardsim {
@@ -42,10 +43,22 @@ double queued_jobs_of(const Cluster& cluster) {
   return jobs;
 }
 
+/// Whether a cluster that is overloaded at this time might not be later.
+bool may_be_relieved_after(const Scenario& scenario, Duration time) {
+  const TimeScales scales = time_scales_of(scenario);
+  const auto adds_capacity = [](const EventConfig& e) { return e.add_nodes || !e.resize.empty(); };
+  const auto lowers_rate = [&](const RateStep& s) { return s.rate < scales.rate->usual; };
+  return scenario.cluster.autoscaling.on || scenario.system_properties().has_planner ||
+         std::max(scales.adapts_in, scales.fills_in) > time / 2 || scales.drifts ||
+         std::ranges::any_of(scenario.events, adds_capacity) ||
+         (scales.has_changing_rate() &&
+          (scales.rate->steps.empty() || std::ranges::any_of(scales.rate->steps, lowers_rate)));
+}
+
 }  // namespace
 
 RunEvents MeasuredEvents::metrics() const {
-  RunEvents run{.shift_at_s = shift_at_s, .skipped = skipped};
+  RunEvents run{.shift_at_s = shift_at_s, .skipped = skipped, .is_cut_short = is_cut_short_};
   for (std::size_t phase = 0; phase < phases_.size(); ++phase) {
     EventMetrics event = phases_[phase];
     event.demand = demands_[phase].peak.demand;
@@ -92,7 +105,10 @@ EventWatch::EventWatch(const Scenario& scenario, const Parts& parts, std::vector
       meter_(parts.cluster, parts.system, scenario.cluster),
       meter_begins_(phases_[0].at + kBesideEvent),
       demands_(phases_.size()),
-      next_decision_(phases_.back().at + kHealthyTime) {}
+      next_decision_(phases_.back().at + kHealthyTime),
+      next_overload_test_(has_baseline_ && !may_be_relieved_after(scenario, phases_[1].at)
+                              ? phases_[1].at + kBetweenDecisions
+                              : Duration::max()) {}
 
 Duration EventWatch::next_look() const {
   if (ended_ == requests_.intervals().size()) return Duration::max();
@@ -115,7 +131,12 @@ void EventWatch::observe(const Look& look) {
     demands_[interval.phase] = meter_.peak(now);
     meter_begins_ = interval.end + kBesideEvent;
   }
-  if (!scenario_.recovery.ends_run || now < next_decision_ || !look.can_end_run) return;
+  if (!scenario_.recovery.ends_run || !look.can_end_run) return;
+  if (now >= next_overload_test_ && meter_begins_ == Duration::max()) {
+    next_overload_test_ = Duration::max();
+    ends_run_ = is_cut_short_ = is_overloaded_since_baseline(now);
+  }
+  if (ends_run_ || now < next_decision_) return;
   next_decision_ = now + kBetweenDecisions;
   if (!queued_at_first_decision_) queued_at_first_decision_ = queued_jobs_of(cluster_);
   ends_run_ = is_last_event_decided(now);
@@ -165,6 +186,18 @@ bool EventWatch::is_last_event_decided(Duration now) const {
          elapsed_s >= 2 * seconds(kHealthyTime) + adapts_s;
 }
 
+/// Such a design cannot recover, and an overload is the slowest thing to simulate.
+bool EventWatch::is_overloaded_since_baseline(Duration now) const {
+  if (!demands_[0] || demands_[0]->of_machines.demand <= kSaturated ||
+      meter_.peak(now).of_machines.demand <= kSaturated)
+    return false;
+  std::vector<JudgedInterval> judged;
+  phase_judge(now).judge_phase(0, judged);
+  if (judged.empty() || !judged.back().misses) return false;
+  phase_judge(now).judge_phase(requests_.intervals()[ended_ - 1].phase, judged);
+  return judged.back().misses;
+}
+
 PhaseDemand EventWatch::demand_of_phase(std::size_t phase,
                                         const PhaseDemandMeter::Peak& peak) const {
   PhaseDemand demand{.start = phases_[phase].at, .peak = peak.of_machines};
@@ -185,6 +218,7 @@ PhaseDemand EventWatch::demand_of_phase(std::size_t phase,
 MeasuredEvents EventWatch::measured(Duration now) const {
   MeasuredEvents run;
   run.has_baseline_ = has_baseline_;
+  run.is_cut_short_ = is_cut_short_;
   const PhaseJudge judge = phase_judge(now);
   for (std::size_t phase = 0; ended_ > 0 && phase <= requests_.intervals()[ended_ - 1].phase;
        ++phase) {

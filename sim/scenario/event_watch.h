@@ -32,6 +32,7 @@ class MeasuredEvents {
  private:
   friend class EventWatch;
   bool has_baseline_{};
+  bool is_cut_short_{};
   std::vector<EventMetrics> phases_;  ///< without their demands and recovery times
   std::vector<PhaseDemand> demands_;
   std::vector<JudgedInterval> intervals_;
@@ -73,6 +74,7 @@ class EventWatch {
   void read_backlogs(Duration now, bool are_valid);
   PhaseJudge phase_judge(Duration now) const;
   bool is_last_event_decided(Duration now) const;
+  bool is_overloaded_since_baseline(Duration now) const;
   PhaseDemand demand_of_phase(std::size_t phase, const PhaseDemandMeter::Peak& peak) const;
 
   const Scenario& scenario_;
@@ -92,6 +94,9 @@ class EventWatch {
   Duration next_decision_;
   std::optional<double> queued_at_first_decision_;  ///< the jobs on all nodes
   bool ends_run_{};
+  /// When to test for an overload that began before the events; Duration::max() for never.
+  Duration next_overload_test_;
+  bool is_cut_short_{};
 };
 
 }  // namespace shardsim

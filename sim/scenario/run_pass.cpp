@@ -391,6 +391,9 @@ class RunPass {
       for (const char* unknown : {kStaleReads, "/metrics/replication/staleness_mean_us"})
         metrics.replace_number(unknown, kUnknown);
     }
+    // The log lacks the skipped writes, unlike the hints.
+    if (has_skipped_in_window() && input.system.leaders && input.system.repair.catch_up_s)
+      metrics.replace_number(kCatchUpTime, kUnknown);
     if (options_.tables) result.tables = metric_tables(input);
     watch_->close_window(*system_, input.system, metrics);
     while (watch_->needs_extra_time()) simulate_until_next_look(kNever);

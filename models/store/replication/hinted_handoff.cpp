@@ -106,6 +106,7 @@ void HintedHandoff::store_hint(NodeId holder, NodeId target, const Hint& hint) {
   if (is_in_sample_) sampled_hints_.push_back({holder, target, hint});
   if (holder.index() >= holders_.size()) holders_.resize(holder.index() + 1);
   HintQueue& waiting = holders_[holder.index()].for_target[target];
+  if (waiting.hints.empty()) waiting.filled_since = simulation_.now();
   enqueue_hint(holder, waiting, hint);
   ++counters_.hints_stored;
   ++counters_.hints_waiting;
@@ -282,6 +283,9 @@ Task<Bytes> HintedHandoff::send_hint_batch(NodeId holder, NodeId target) {
     left.pop_front();
   }
   counters_.hints_delivered += batch.size();
+  if (left.empty())
+    catch_up_time_.add_finished(cluster_, target,
+                                holders_[holder.index()].for_target[target].filled_since);
   co_return size;
 }
 
@@ -293,6 +297,13 @@ void HintedHandoff::report(RepairReport& report) const {
   report.hints_waiting += counters_.hints_waiting;
   report.most_hints_waiting += counters_.most_hints_waiting;
   report.hint_bytes_waiting += counters_.hint_bytes_waiting;
+  CatchUpTime catch_up = catch_up_time_;
+  for (const Holder& holder : holders_) {
+    for (const auto& [target, waiting] : holder.for_target) {
+      if (!waiting.hints.empty()) catch_up.add_unfinished(cluster_, target, waiting.filled_since);
+    }
+  }
+  catch_up.report(report);
 }
 
 bool HintedHandoff::has_deliverable_hints() const {

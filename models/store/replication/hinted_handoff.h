@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/store/replication/catch_up_time.h"
 #include "models/store/replication/replica_work.h"
 #include "sim/engine/permits.h"
 
@@ -83,6 +84,7 @@ class HintedHandoff final : public ReplicaWork {
   struct HintQueue {
     std::deque<Hint> hints;
     bool delivery_running{};
+    Time filled_since{};
     // The hints of skipped writes, which become copies of the others just before their delivery.
     std::uint64_t skipped{};
     Bytes skipped_bytes{};
@@ -125,6 +127,7 @@ class HintedHandoff final : public ReplicaWork {
   std::map<NodeId, Permits> threads_;  ///< per-node limit on concurrent hint deliveries
   std::uint64_t batches_{};
   RepairReport counters_{};
+  CatchUpTime catch_up_time_;
   bool is_in_sample_{};
   std::vector<SampledHint> sampled_hints_;
   std::uint64_t repeated_hints_{};

@@ -537,6 +537,10 @@ void LeaderBased::report(SystemReport& report) const {
   report.leaders->dropped_writes += c.dropped_writes;
   report.leaders->max_over_mean =
       std::fmax(report.leaders->max_over_mean, leadership_.leader_imbalance());
+  CatchUpTime catch_up = catch_up_time_;
+  for (std::uint32_t i = 0; i < catching_up_since_.size(); ++i)
+    catch_up.add_unfinished(cluster_, NodeId{i}, catching_up_since_[i]);
+  catch_up.report(report.repair);
 }
 
 }  // namespace shardsim

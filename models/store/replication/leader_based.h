@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "models/store/replication/catch_up_time.h"
 #include "models/store/replication/leadership.h"
 #include "models/store/replication/replication.h"
 
@@ -142,7 +143,8 @@ class LeaderBased final : public Replication {
   Leadership leadership_;
   /// For each node, the replication groups in which it lacks log entries.
   std::vector<std::vector<std::uint32_t>> lagging_groups_;
-  std::vector<bool> catching_up_;       ///< by node: whether catch_up_loop() is running
+  std::vector<Time> catching_up_since_;  ///< by node: the start of its catch_up_loop(), or kNever
+  CatchUpTime catch_up_time_;
   std::uint32_t lagging_generation_{};  ///< group generation that lagging_groups_ refers to
   bool restoring_leaders_{};            ///< whether restore_preferred_leaders() runs
   bool has_moved_leaders_{};

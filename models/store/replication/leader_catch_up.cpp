@@ -27,14 +27,14 @@ void LeaderBased::mark_replica_lagging(std::uint32_t group, NodeId node) {
   g.behind = static_cast<MemberMask>(g.behind | 1u << member_index);
   if (node.index() >= lagging_groups_.size()) {
     lagging_groups_.resize(cluster_.size());
-    catching_up_.resize(cluster_.size());
+    catching_up_since_.resize(cluster_.size(), kNever);
   }
   lagging_groups_[node.index()].push_back(group);
-  if (!catching_up_[node.index()]) catch_up_loop(node);
+  if (catching_up_since_[node.index()] == kNever) catch_up_loop(node);
 }
 
 Process LeaderBased::catch_up_loop(NodeId node) {
-  catching_up_[node.index()] = true;
+  catching_up_since_[node.index()] = simulation_.now();
   Duration pause = config_.leader.heartbeat;
   std::vector<std::uint32_t> groups;
   while (!lagging_groups_[node.index()].empty()) {
@@ -64,7 +64,8 @@ Process LeaderBased::catch_up_loop(NodeId node) {
       if (!done) mark_replica_lagging(group, node);
     }
   }
-  catching_up_[node.index()] = false;
+  catch_up_time_.add_finished(cluster_, node,
+                              std::exchange(catching_up_since_[node.index()], kNever));
 }
 
 Task<bool> LeaderBased::catch_up_member(GroupRef ref, NodeId node) {

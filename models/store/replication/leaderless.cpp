@@ -407,6 +407,13 @@ void Leaderless::report(SystemReport& report) const {
   report.repair.read_repairs += repair_.repair_count();
   handoff_.report(report.repair);
   anti_entropy_.report(report.repair);
+  if (handoff_.is_enabled() || config_.repair.has_anti_entropy || config_.max_replicas() == 1 ||
+      last_version_ == 0)
+    return;
+  CatchUpTime catch_up;
+  for (std::uint32_t i = 0; i < cluster_.size(); ++i)
+    catch_up.add_unfinished(cluster_, NodeId{i}, kStart);
+  catch_up.report(report.repair);
 }
 
 }  // namespace shardsim

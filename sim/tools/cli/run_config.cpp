@@ -201,7 +201,8 @@ class ConfigRun {
                !advisor::export_plan(terminal_, config_, arguments_.plan_format)) {
       RunDocumentOptions shown{.utf8 = terminal_.utf8,
                                .misses_slo = !meets_slo(slo, {.values = {}, .runs = {runs.data()}}),
-                               .size_units = size_units_of(config_)};
+                               .size_units = size_units_of(config_),
+                               .slo = slo};
       if (!config_.points[0].closed_loop) shown.capacity = equivalent_capacity_command_line();
       if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
       Document doc = scenario_setup_summary(config_, runs[0].metrics);
@@ -212,6 +213,9 @@ class ConfigRun {
       }
       doc.append(advisor::plan_sections(scenario, verbosity_));
       doc.append(warnings_and_files_document(assessment.warnings, files));
+      if (scenario.recovery.is_timeline()) {
+        for (const std::string& line : config_.notes.lines) doc.summary("Note: " + line);
+      }
       print_document(session_, doc.append(run_summary(result, slo, verbosity_)).summary(authored),
                      verbosity_);
       print_caveats_beside_tables(

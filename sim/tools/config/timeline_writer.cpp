@@ -207,14 +207,7 @@ class TimelineWriter {
     set_value(event, "/" + words[0], JsonValue::of_array({option_value(words[2], "")}));
     if (is_slow) set_value(event, "/factor", json_real(*factor));
     add_timed_list("/events", JsonValue::of_array({event}));
-    if (entry_->lasts) return;
-    if (is_slow) {
-      lasting_slowdown_ = entry_;
-    } else {
-      append_unique(config_.notes.lines,
-                    "a crash without 'for' is permanent, and its replicas are replaced only after "
-                    "store.rebalance.replace_after, if that is set");
-    }
+    if (is_slow && !entry_->lasts) lasting_slowdown_ = entry_;
   }
 
   /// "restart node 3", "restart all"

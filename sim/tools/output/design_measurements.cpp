@@ -14,6 +14,7 @@
 #include "sim/tools/output/trade_offs.h"
 #include "sim/tools/results/design_names.h"
 #include "sim/tools/results/metric_text.h"
+#include "sim/tools/results/scorecard_metrics.h"
 
 namespace shardsim {
 
@@ -129,7 +130,14 @@ std::string move_times_note(const Ranking& ranking, bool is_of_chosen) {
   }
   if (ranges.empty()) return {};
   const bool is_one_of_several = card != nullptr && card->designs.size() > 1;
-  const std::string why = causes.text();
+  std::string why = causes.text();
+  if (ranking.criteria.is_timeline &&
+      ranking.points[ranking.best].mean(kUnfinishedMigrations) > 0) {
+    why +=
+        std::string{why.empty() ? "" : "; "} +
+        "estimated, since the run ends before; --set store.rebalance.instant=true shows the load "
+        "afterwards";
+  }
   return fmt::format(
       "Times of moves{}: {}{}{}",
       is_one_of_several ? " of \"" + ScorecardText{ranking, *card}.name(card->chosen) + '"' : "",

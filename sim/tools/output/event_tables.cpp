@@ -14,6 +14,7 @@
 #include "sim/config/readable.h"
 #include "sim/metrics/utilization_levels.h"
 #include "sim/tools/results/demand_text.h"
+#include "sim/tools/results/harm_lines.h"
 #include "sim/tools/results/metric_text.h"
 #include "sim/tools/results/slo.h"
 
@@ -194,6 +195,24 @@ std::string event_columns_note(std::span<const Expectation> slo) {
       "busiest resource.",
       slo.empty() ? "p99 is within twice the usual" : slo_list_text(slo),
       slo.empty() ? "" : "The SLO applies to all requests up to 5s after that. ");
+}
+
+std::string cut_short_note(std::string_view subject) {
+  return fmt::format(
+      "{}: overloaded before any event, so the run ends early. With --set duration=TIME, it plays "
+      "all events.",
+      subject);
+}
+
+std::string cut_short_note(const Ranking& ranking, const DesignNames& names) {
+  std::vector<std::size_t> designs;
+  for (std::size_t d = 0; d < ranking.points.size(); ++d) {
+    const RunEvents* events = ranking.points[d].runs[0]->metrics.events();
+    if (events != nullptr && events->is_cut_short) designs.push_back(d);
+  }
+  if (designs.empty()) return {};
+  return cut_short_note(
+      format_design_list(designs, [&](std::size_t d) { return '"' + names.name(d) + '"'; }, ", "));
 }
 
 bool is_saturated_before_events(const PointRuns& design) {

@@ -2,6 +2,7 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "sim/metrics/event_metrics.h"
 #include "sim/tools/output/data_table.h"
@@ -23,6 +24,11 @@ DataTable events_of_best_design_table(const Ranking& ranking, const DesignNames&
                                       bool verbose);
 
 std::string event_columns_note(std::span<const Expectation> slo);
+
+/// That this subject was overloaded from the start; see RunEvents::is_cut_short.
+std::string cut_short_note(std::string_view subject);
+/// The same for the designs that were; empty if there are none.
+std::string cut_short_note(const Ranking& ranking, const DesignNames& names);
 
 bool is_saturated_before_events(const PointRuns& design);
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 
@@ -13,6 +12,7 @@
 #include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/demand_document.h"
+#include "sim/tools/output/end_state.h"
 #include "sim/tools/output/event_markers.h"
 #include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/few_samples.h"
@@ -59,9 +59,11 @@ class RunFormatter {
     doc_.append(trace_quality_notes(m_["/metrics/workload/spread_over_s"],
                                     m_["/metrics/workload/bad_rows"]))
         .blank_line();
-    const Json config = Json::parse(result_.config);
-    if (const DataTable events = event_table(m_.events()); !events.rows.empty())
-      doc_.table(events, TableIn::terminal).blank_line();
+    if (const DataTable events = event_table(m_.events()); !events.rows.empty()) {
+      doc_.table(events, TableIn::terminal).note(event_columns_note(options_.slo));
+      if (m_.events()->is_cut_short) doc_.note(cut_short_note("The cluster"));
+      doc_.blank_line();
+    }
     write_call_shares();
     write_cpu_and_imbalance();
     doc_.append(demand_document(m_, options_.size_units));
@@ -69,7 +71,7 @@ class RunFormatter {
     write_max_throughput_and_routers();
     doc_.value("Caches", describe_cache_use(m_));
     write_errors();
-    write_durability(config);
+    for (const auto& [label, text] : end_state_of(m_)) doc_.value(label, text);
     write_fan_out();
     write_failover();
     write_rebalancing();
@@ -313,23 +315,6 @@ class RunFormatter {
            });
   }
 
-  /// The summary states any loss.
-  void write_durability(const Json& config) {
-    const auto is_crash = [](const Json& event) {
-      return std::ranges::any_of(std::array{"crash", "crash_fullest", "outage"}, [&](auto* name) {
-        return event.contains(name) && event[name] != false && !event[name].empty();
-      });
-    };
-    const Json events = config.value("events", Json::array());
-    const double writes = m_["/metrics/replication/acknowledged_writes"];
-    const auto is_loss = [this](const Harm& harm) {
-      return harm.kind == HarmKind::data_loss && m_.find(harm.metric).value_or(0) > 0;
-    };
-    if (std::any_of(events.begin(), events.end(), is_crash) && writes > 0 &&
-        std::ranges::none_of(harms(), is_loss))
-      doc_.value("Durability", "no acknowledged write was lost");
-  }
-
   /// The operations that touch several partitions; a schema has its shares of calls instead.
   void write_fan_out() {
     constexpr double kMinFanOut = 1.5;
@@ -363,11 +348,6 @@ class RunFormatter {
                        " unanswered at the end");
     }
     doc_.value("Errors", join_with_commas(causes));
-    if (const double down = m_["/metrics/faults/nodes_down_at_end"]; down > 0) {
-      const double lost = m_["/metrics/faults/keys_without_replica_fraction"];
-      doc_.value("Down at end", format_counted_noun(down, "node") + "; " + format_percent(lost) +
-                                    " of the keys have no live replica");
-    }
   }
 
   /// The progress of one rebalancing operation, and its estimated duration if it is unfinished.
@@ -399,8 +379,6 @@ class RunFormatter {
     constexpr std::size_t kMaxVerbose = 6;
     const std::size_t listed = m_.json("/metrics/rebalance/operations").size();
     const double count = m_["/metrics/rebalance/count"];
-    if (const double at_risk_s = m_["/metrics/replacement/at_risk_s"]; at_risk_s > 0)
-      doc_.value("At risk", "data was under-replicated for " + format_duration(at_risk_s));
     for (const TimedMove& move : kTimedMoves) {
       const std::string text =
           move_time_and_causes_text(move, [this](const std::string& metric) { return m_[metric]; });

@@ -31,6 +31,7 @@ struct RunDocumentOptions {
   bool utf8{};
   bool misses_slo{};
   SizeUnits size_units{};
+  std::span<const Expectation> slo{};
 };
 
 /// The measurements of a single run: the table of operations, then labeled values for CPU,

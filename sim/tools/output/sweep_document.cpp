@@ -19,6 +19,7 @@
 #include "sim/tools/output/assessment_output.h"
 #include "sim/tools/output/comparison_tables.h"
 #include "sim/tools/output/design_summaries.h"
+#include "sim/tools/output/end_state.h"
 #include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/reason.h"
@@ -135,9 +136,23 @@ Document events_document(const Ranking& ranking, Verbosity level) {
     doc.blank_line().table(events, is_timeline ? TableIn::all_but_csv : TableIn::terminal);
     const DataTable of_best = events_of_best_design_table(ranking, names, verbose);
     if (is_timeline && !of_best.rows.empty()) doc.blank_line().table(of_best, TableIn::terminal);
-    doc.note(event_columns_note(ranking.criteria.objective));
+    doc.note(event_columns_note(ranking.criteria.objective)).note(cut_short_note(ranking, names));
   }
   return doc.note(skipped_time_note(ranking));
+}
+
+/// The end state of a timeline's best design, under its first seed.
+Document end_state_document(const Ranking& ranking) {
+  if (!ranking.criteria.is_timeline || ranking.groups.size() != 1) return {};
+  const std::vector<LabeledText> state =
+      end_state_of(ranking.points[ranking.best].runs[0]->metrics);
+  if (state.empty()) return {};
+  Document doc;
+  doc.blank_line();
+  if (ranking.points.size() > 1)
+    doc.text(fmt::format("With \"{}\":", DesignNames{ranking}.name(ranking.best)));
+  for (const auto& [label, text] : state) doc.value(label, text);
+  return doc;
 }
 
 /// Says so if the designs are ranked by an unconfirmed max throughput.
@@ -457,7 +472,9 @@ std::vector<std::string> decision_metrics(const ConfigFile& config) {
   std::vector<std::string> operations;
   for (const Operation& operation : config.first->operations())
     operations.emplace_back(operation.name);
-  return reason_metrics(operations, config.rank_by);
+  std::vector<std::string> all = reason_metrics(operations, config.rank_by);
+  if (config.first->recovery.is_timeline()) all.append_range(end_state_metrics());
+  return all;
 }
 
 Document sweep_document(const RankedSweep& ranked, const Document& files,
@@ -485,7 +502,7 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
         .note(table_legend_text(ranked))
         .append(estimate_note(ranked.ranking))
         .note("Values that share a letter do not differ significantly.", Verbosity::verbose);
-    doc.append(events_document(ranked.ranking, level));
+    doc.append(events_document(ranked.ranking, level)).append(end_state_document(ranked.ranking));
   }
   doc.append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                  max_of("/metrics/workload/bad_rows")));
