@@ -238,6 +238,10 @@ SweepCost sweep_cost(const ConfigFile& config, std::span<const RunEstimate> esti
     cost.time.wall_s *=
         kShareOfQuickRuns;  // the maximum remains, for a problem in which nothing holds
   } else {
+    // The breaking point, the growth limit and further seeds take two thirds as long as the cells.
+    constexpr double kWithSearches = 5.0 / 3;
+    cost.time.wall_s *= kWithSearches;
+    cost.time.max_wall_s *= kWithSearches;
     cost.time.faster = cost.time.faster.empty() ? "--quick" : "--quick, or " + cost.time.faster;
   }
   return cost;
