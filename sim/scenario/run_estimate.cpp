@@ -7,6 +7,7 @@
 #include <memory>
 #include <new>
 #include <optional>
+#include <utility>
 
 #include "sim/cluster/node_views.h"
 #include "sim/config/readable.h"
@@ -152,6 +153,22 @@ double placement_time_s(const Scenario& scenario, const Pilot& pilot, const Syst
          (pilot.build_s + host_slowdown() * size.keys_looked_up * kSecondsPerKeyLookup);
 }
 
+/// An overload of CPUs that lasts throughout an unchanging run is skipped once the queues are full;
+/// see Sampler::simulate_changes().
+void shorten_steady_overload(const Scenario& scenario, const SamplePlan& plan, const Pilot& pilot,
+                             PredictedOverload& overload) {
+  constexpr double kSimulatedS = 3;
+  constexpr std::size_t kStartAndEndOfWarmup = 2;
+  const auto is_other_overload = [&](const ResourceDescription& r) {
+    return r.kind != ResourceKind::cpu && pilot.work[r.kind].max_throughput() < pilot.rate;
+  };
+  if (!plan.may_skip_overload || !plan.may_skip_failures || overload.seconds <= kSimulatedS ||
+      plan.changes.size() > kStartAndEndOfWarmup || !scenario.has_steady_state() ||
+      std::ranges::any_of(kResourceKinds, is_other_overload))
+    return;
+  overload.requests *= kSimulatedS / std::exchange(overload.seconds, kSimulatedS);
+}
+
 }  // namespace
 
 FullRunCost full_run_cost(const Scenario& scenario, const Pilot& pilot) {
@@ -209,6 +226,7 @@ RunEstimate estimate_with_shared_pilot(const Scenario& scenario, Workload& workl
   SamplePlan plan = plan_samples(scenario, workload, r.whole, kFirstPassSamples);
   r.why_whole = std::move(plan.why_whole);
   if (!plan.samples.empty()) r.overload = predict_overload(scenario, workload, t.max_throughput());
+  shorten_steady_overload(scenario, plan, t, r.overload);
   const double simulated =
       simulated_fraction_of_full_run(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;

@@ -55,19 +55,29 @@ Task<bool> Sampler::simulate_changes() {
   }
   if (from > now) co_await simulation().until(from);
   begin_measuring();
-  time_to_overload_ = {};
+  const Duration time_to_earlier_overload = std::exchange(time_to_overload_, {});
   // An overload may outlast what began it, as a retry storm does. A lead-in brings it about again
   // only if it began with a single change of the load.
   const Time first = plan_.changes[next_change_].span.from;
-  bool may_skip_overload = plan_.may_skip_overload && !steady_state_.was_busy();
+  const bool was_busy = steady_state_.was_busy();
+  bool may_skip_overload = plan_.may_skip_overload && (!was_busy || time_to_earlier_overload > 0ns);
+  bool has_passed_warmup = false;
   for (bool is_steady = false; !is_steady;) {
     if (next_change_ == plan_.changes.size()) co_return false;
     const PlannedChange& change = plan_.changes[next_change_++];
     if (change.span.to >= end_) co_return false;
-    may_skip_overload = may_skip_overload && change.is_of_load && change.span.from == first;
+    // The end of the warm-up changes only the counters.
+    const bool is_end_of_warmup = change.is_of_load && change.span.from == measured_from_ &&
+                                  change.span.to == measured_from_ &&
+                                  !std::exchange(has_passed_warmup, true);
+    may_skip_overload =
+        may_skip_overload &&
+        (is_end_of_warmup || (!was_busy && change.is_of_load && change.span.from == first));
     co_await simulation().until(std::max(simulation().now(), change.span.to + kAfterChange));
     is_steady = co_await simulate_until_steady(first, may_skip_overload);
   }
+  if (time_to_overload_ > 0ns)
+    time_to_overload_ = std::max(time_to_overload_, time_to_earlier_overload);
   parts_.clients.pause();
   sent_.back().to = simulation().now();
   if (!plan_.is_of_cell) {

@@ -62,7 +62,10 @@ bool SteadyStateTest::is_like(const Window& before, const Window& after) {
 
 SteadyStateTest::Outcome SteadyStateTest::outcome_by_demand(Duration now, double hit_ratio) {
   const ResourceTimes demands = meter_.demands(now);
-  bool are_queues_full = hit_ratio == 0;
+  // Beside a full queue, the verdict is certain. Other busy nodes, which skew always brings about,
+  // show in the requests in flight if their queues grow much.
+  bool has_full_queue = false;
+  bool are_queues_bounded = hit_ratio == 0;
   was_busy_ = false;
   for (const ResourceDescription& r : kResourceKinds) {
     // The entries of a cache expire in a skip, and its reads then go to the nodes.
@@ -71,13 +74,13 @@ SteadyStateTest::Outcome SteadyStateTest::outcome_by_demand(Duration now, double
     for (std::size_t i = 0; i < demands[r.kind].size(); ++i) {
       if (demands[r.kind][i] <= limit) continue;
       was_busy_ = true;
-      are_queues_full = are_queues_full && r.kind == ResourceKind::cpu &&
-                        i < turned_away_before_.size() &&
-                        jobs_turned_away_by(i) > turned_away_before_[i];
+      are_queues_bounded = are_queues_bounded && r.kind == ResourceKind::cpu;
+      has_full_queue = has_full_queue || (i < turned_away_before_.size() &&
+                                          jobs_turned_away_by(i) > turned_away_before_[i]);
     }
   }
   if (!was_busy_) return Outcome::steady;
-  return are_queues_full ? Outcome::steady_overload : Outcome::changing;
+  return has_full_queue && are_queues_bounded ? Outcome::steady_overload : Outcome::changing;
 }
 
 SteadyStateTest::Outcome SteadyStateTest::end_window(const EndedRequests& requests,
