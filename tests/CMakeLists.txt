@@ -219,7 +219,7 @@ if(TARGET shardsim_cli)
   endforeach()
   foreach(topic checks stored_data real_costs strengths sizing shortcuts first_attempts result_files kept_files typed_values
                 time_scales demand harm steady_state ingestion fitted_costs machines moves presets limits
-                short_runs screens defaults summary)
+                short_runs screens defaults summary product_rules)
     add_test(NAME problems.${topic} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/problems/${topic}.py $<TARGET_FILE:shardsim_cli>)
     set_tests_properties(problems.${topic} PROPERTIES LABELS "property;medium" TIMEOUT 900)
   endforeach()

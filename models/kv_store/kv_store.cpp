@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/kv_store/slot_trace_workload.h"
 #include "models/shard_lists/shard_list.h"
 #include "models/store/config/store_guarantees.h"
 #include "models/store/records/collections.h"
@@ -218,15 +219,13 @@ class KvStoreModel final : public StoreModel,
                                          const WorkloadInput& input) const override {
     std::shared_ptr<const ShardList> list = store_.initial_shard_list();
     if (list == nullptr) return base_workload;
-    if (!base_workload->key(0)) {
-      throw UsageError("/store/shards",
-                       "a trace has its own keys, which do not map to the listed shards",
-                       "use generated requests (/workload/arrivals)");
-    }
     FileRead read{"/store/shards/file", file_read_summary(store_.shards.file, list->summary())};
     if (store_.replication.is_leaderless() && list->max_replicas() > 1 &&
         list->product != ListedBy::cassandra)
       read.text += "; leaders have no effect, since /store/replication/scheme is leaderless";
+    if (!base_workload->key(0))
+      return std::make_unique<SlotTraceWorkload>(std::move(base_workload), input, *list,
+                                                 std::move(read));
     return std::make_unique<ShardListWorkload>(std::move(base_workload), input, std::move(list),
                                                std::move(read));
   }

@@ -100,8 +100,8 @@ NodeId Service::send_attempt(const Attempt& attempt, Join<Reply>::Branch client)
 NodeId Service::send_attempt_with_options(const Attempt& attempt, const Route& route,
                                           Join<Reply>::Branch client) {
   NodeId coordinator{kNoNode};
-  if (config_.replication.leader.may_stop_whole_cluster() && !cluster_.all_nodes_reachable() &&
-      !route.table->covers_all_partitions()) {
+  if (config_.replication.leader.may_stop_whole_cluster() &&
+      !route.table->accepts_requests(route)) {
     client.answer(Reply{.failure = Failure::unavailable});
   } else if (routers_ != nullptr) {
     coordinator = routers_->choose(attempt);

@@ -43,7 +43,7 @@ Table& Service::add_table(std::string name, const Keys& keys, Bytes record_size,
       TableSetup{.cluster = cluster_,
                  .config = config_,
                  .keys = keys,
-                 .record_size = record_size + cluster_.config().node.storage.record_overhead,
+                 .record_size = cluster_.config().node.storage.stored_size_of(record_size),
                  .seed = input_.seed,
                  .scheme = scheme,
                  .log = is_append_only,
@@ -52,7 +52,8 @@ Table& Service::add_table(std::string name, const Keys& keys, Bytes record_size,
                  .like = tables_.empty() ? nullptr : &tables_[0]->shards(),
                  .number = static_cast<std::uint32_t>(tables_.size()),
                  .name = std::move(name),
-                 .migrations = migrations_}));
+                 .migrations = migrations_,
+                 .value_size = record_size}));
   attach_mitigations(table);
   return table;
 }

@@ -24,8 +24,8 @@ namespace shardsim {
 
 namespace {
 
-/// See Leadership::run_election().
-/// From a leader's failure until its followers' election timeouts begin.
+/// From a leader's failure until its followers' election timeouts begin; see
+/// Leadership::run_election().
 Duration start_of_election_timeouts(const LeaderConfig& leader, Duration detection) {
   return std::max(leader.failover == Failover::failure_detection ? detection : Duration{0},
                   leader.lease - leader.election_timeout_min);
@@ -39,6 +39,17 @@ Duration max_failover_time(const ReplicationConfig& replication, Duration detect
   // Reads of followers wait for the detector under any kind of failover.
   return std::max(detection, saturated_sum(start_of_election_timeouts(leader, detection),
                                            leader.election_timeout_max));
+}
+
+/// A write that waits for a failed synchronous backup holds its row lock, whose queue fills until
+/// the backup is marked down. The default queue of 1,000 writes drains within this time.
+Duration time_to_drain_lock_queues(const ReplicationConfig& replication,
+                                   const ClusterConfig& cluster, Duration detection) {
+  const bool waits_under_lock = replication.scheme == ReplicationScheme::primary_backup &&
+                                replication.leader.commit == PrimaryCommit::all &&
+                                replication.replicas > 1 &&
+                                cluster.node.contention.kind == Contention::row_locks;
+  return waits_under_lock ? std::min<Duration>(detection, 5s) : 0s;
 }
 
 /// A leader without a majority steps down, and an election may need a second round.
@@ -70,6 +81,8 @@ void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) 
   cluster_nodes_ = cluster.nodes;
   // A loss of all heartbeats is refused.
   if (cluster.network.loss < 1) detection_delay_ = failure_detection_delay(cluster);
+  hold_down_time_ = store_.replication.leader.hold_down_time(cluster);
+  lock_drain_time_ = time_to_drain_lock_queues(store_.replication, cluster, detection_delay_);
   ClusterConfig located = cluster;
   if (const ListedTopology* listed = store_.listed_topology())
     located.topology = listed->topology_with_listed_domains(cluster.topology);
@@ -78,6 +91,14 @@ void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) 
   chunk_warning_ = chunk_window_warning(store_.rebalance, located);
   const bool names_only_database = cluster.node.product != nullptr && cluster.product->is_generic();
   named_database_ = names_only_database ? &database_presets()[cluster.node.database] : nullptr;
+}
+
+std::vector<Problem> StoreModel::validate(const ClusterConfig& cluster) const {
+  std::vector<Problem> errors = parse_validation_errors(store_.validation_errors(cluster));
+  // Nodes that join may get no slot.
+  if (cluster.nodes > cluster_nodes_ && store_.placement_strategy().name == "slots" && !cluster.product->is_unsharded)
+    std::erase_if(errors, [](const Problem& p) { return p.setting == "/store/placement"; });
+  return errors;
 }
 
 SystemProperties StoreModel::properties() const {
@@ -91,7 +112,8 @@ SystemProperties StoreModel::properties() const {
           .spread = store_.replication.spread,
           .cache_machines = store_.mitigations.cache_machines(),
           .free_caches = store_.mitigations.free_caches(),
-          .failover_time = max_failover_time(store_.replication, detection_delay_)};
+          .failover_time = saturated_sum(max_failover_time(store_.replication, detection_delay_),
+                                         lock_drain_time_)};
 }
 
 std::optional<std::uint32_t> StoreModel::least_replicated_listed_node() const {
@@ -121,6 +143,14 @@ SampleRules StoreModel::store_time_sampling_rules(bool has_faults) const {
     // The writes that go to a failed node until its detection leave their hints late.
     for (const Duration from : {Duration{0}, detection_delay_})
       rules.failure_timers.push_back({from, saturated_sum(from, HintedHandoff::kWriteTimeout)});
+  }
+  if (const LeaderConfig& leader = replication.leader; !replication.is_leaderless()) {
+    if (leader.restart_delay > 0s)
+      rules.return_timers.push_back({leader.restart_delay, leader.restart_delay});
+    if (leader.hold_down > 0) {
+      const Duration end = saturated_sum(detection_delay_, hold_down_time_);
+      rules.failure_timers.push_back({end, end});
+    }
   }
   if (const std::optional<Duration> after = store_.rebalance.replace_after)
     rules.failure_timers.push_back({*after, *after});

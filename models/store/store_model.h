@@ -26,9 +26,7 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
 
   void describe_store(Fields& settings, const ClusterConfig& cluster) override;
   SystemProperties properties() const override;
-  std::vector<Problem> validate(const ClusterConfig& cluster) const override {
-    return parse_validation_errors(store_.validation_errors(cluster));
-  }
+  std::vector<Problem> validate(const ClusterConfig& cluster) const override;
   /// Warns if the workload exceeds /store/capacity or /store/limits, and of defaults that belong to
   /// another product than the named database. An override should include these warnings.
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
@@ -119,6 +117,8 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   std::vector<Problem> limit_warnings(const Workload& workload) const;
 
   std::uint32_t cluster_nodes_{1};
+  Duration hold_down_time_{};
+  Duration lock_drain_time_{};
   Duration detection_delay_{};
   std::optional<Problem> region_warning_{};
   std::optional<Problem> chunk_warning_{};

@@ -109,6 +109,10 @@ void NodeConfig::describe(Fields& f) {
     if (!is_database_borrowed)
       storage.disk_reserve = database_presets()[database].space.compaction_reserve;
     storage.record_overhead = database_presets()[database].space.record_overhead;
+    storage.record_layout = database_presets()[database].space.record_layout;
+    if (product->failure_detection) f.supplies("database", "/cluster/failure_detection");
+    if (product->is_unthrottled) f.supplies("database", "/store/rebalance/throttle");
+    if (product->throttles_receivers) f.supplies("database", "/store/rebalance/receive_throttle");
   }
   if (database != before || f.sets("database")) apply_database_preset(database);
   f.add(contention);
@@ -260,7 +264,8 @@ void ClusterConfig::apply_product_timeouts(const ProductBehavior& behavior) {
 void ClusterConfig::describe(Fields& f) {
   f.role(SettingRole::hardware,
          {"nodes", "shards", "topology", "classes", "network", "routers", "prices"});
-  f.role(SettingRole::design, {"detector", "failure_detection", "heartbeat", "phi", "autoscaling"});
+  f.role(SettingRole::design,
+         {"detector", "failure_detection", "agreement_delay", "heartbeat", "phi", "autoscaling"});
   f.field("nodes", nodes, "Initial number of nodes.", {1, 1'000'000});
   f.field("topology", topology, "Regions, zones and racks of the cluster.");
   const ProductBehavior* const product_before = node.product;
@@ -298,13 +303,17 @@ void ClusterConfig::describe(Fields& f) {
   has_own_detector_settings |= detector != DetectorKind::timeout;
   f.field("failure_detection", failure_detection,
           "How long a node is unresponsive before coordinators and clients mark it down.");
+  f.field("agreement_delay", agreement_delay,
+          "The further time until the nodes agree on a failure, as a share of failure_detection.",
+          {0, 10});
   f.field("heartbeat", heartbeat, "Heartbeat interval.", {Duration{1'000'000}, Duration::max()});
   f.field("phi", phi, "Phi threshold at which a node is marked down.", {1, 100});
   if (detector == DetectorKind::timeout) {
     f.without_effect("heartbeat", "the detector uses a fixed timeout (/cluster/detector)");
     f.without_effect("phi", "the detector uses a fixed timeout (/cluster/detector)");
   } else {
-    f.without_effect("failure_detection", "the detector is phi_accrual (/cluster/detector)");
+    for (const char* name : {"failure_detection", "agreement_delay"})
+      f.without_effect(name, "the detector is phi_accrual (/cluster/detector)");
     if (network.loss >= 1) f.objection("network/loss", "all heartbeats are lost; below 1");
   }
   f.optional_object("autoscaling", autoscaling.on,

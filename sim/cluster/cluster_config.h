@@ -190,6 +190,7 @@ struct ClusterConfig {
   NetworkConfig network{};
   DetectorKind detector{DetectorKind::timeout};
   Duration failure_detection{1'000'000'000};
+  double agreement_delay{};  ///< as a share of `failure_detection`
   Duration heartbeat{1'000'000'000};
   double phi{8};
   AutoscalingConfig autoscaling{};

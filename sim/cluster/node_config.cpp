@@ -81,8 +81,8 @@ StorageConfig::StorageConfig()
     : flush(constant_time_distribution(120us)), read(constant_time_distribution(100us)) {}
 
 void StorageConfig::describe(Fields& f) {
-  f.role(SettingRole::hardware,
-         {"log", "memory", "in_memory", "disk", "compaction", "snapshot", "record_overhead"});
+  f.role(SettingRole::hardware, {"log", "memory", "in_memory", "disk", "compaction", "snapshot",
+                                 "record_overhead", "record_layout"});
   f.optional_object(
       "log", has_log,
       "Write-ahead log with group commit: writes are acknowledged once they are flushed.",
@@ -110,6 +110,13 @@ void StorageConfig::describe(Fields& f) {
           "If the config names a ./database, the default is that product's. /workload/data_size "
           "and listed shard sizes include it.",
           {Bytes{0}, Bytes{1'000'000}});
+  static constexpr std::array<Option, 3> kLayouts{
+      {{"exact", "no rounding"},
+       {"size_classes", "up to the allocator's next size class, as in Redis"},
+       {"pages", "whole rows and TOAST chunks must fit pages of 8 KiB, as in PostgreSQL"}}};
+  f.choice("record_layout", record_layout, kLayouts,
+           "How the space of a table's mean value is rounded up. If the config names a ./database, "
+           "the default is that product's.");
   bool has_limit = false;
   f.optional_object(
       "disk", has_disk,

@@ -4,6 +4,7 @@
 
 #include "sim/config/fields.h"
 #include "sim/products/contention.h"
+#include "sim/products/record_layout.h"
 
 namespace shardsim {
 
@@ -63,11 +64,12 @@ struct StorageConfig {
   Duration snapshot_every{300'000'000'000};
   Duration snapshot_work{600'000'000};
 
-  Bytes disk_size{};        ///< 0: unlimited
-  bool is_in_memory{};      ///< the database keeps all data in memory
-  double disk_reserve{};    ///< the share of the disk that stays free for compaction
-  Bytes write_bandwidth{};  ///< per second; 0: unlimited
-  Bytes record_overhead{};  ///< 0 in systems with SettingTraits::has_own_stored_sizes
+  Bytes disk_size{};             ///< 0: unlimited
+  bool is_in_memory{};           ///< the database keeps all data in memory
+  double disk_reserve{};         ///< the share of the disk that stays free for compaction
+  Bytes write_bandwidth{};       ///< per second; 0: unlimited
+  Bytes record_overhead{};       ///< 0 in systems with SettingTraits::has_own_stored_sizes
+  RecordLayout record_layout{};  ///< `exact` in those systems
 
   StorageConfig();
   /// A disk without a size or write bandwidth serves only cache misses, so it gives an in-memory
@@ -75,6 +77,9 @@ struct StorageConfig {
   bool is_limited_by_memory() const {
     return memory.count > 0 && is_in_memory &&
            !(has_disk && disk_size.count == 0 && write_bandwidth.count == 0);
+  }
+  Bytes stored_size_of(Bytes value) const {
+    return stored_record_size(record_layout, value, record_overhead);
   }
   bool reads_from_disk() const { return memory.count > 0 && !is_limited_by_memory(); }
   bool delays_writes() const { return has_log || write_bandwidth.count > 0; }

@@ -52,7 +52,12 @@ class StatedAssumptions {
 /// The time until a node is marked down: from its failure or, under phi accrual, its last
 /// heartbeat.
 inline Duration failure_detection_delay(const ClusterConfig& config) {
-  if (config.detector == DetectorKind::timeout) return config.failure_detection;
+  if (config.detector == DetectorKind::timeout) {
+    const double agreement_ns =
+        config.agreement_delay * static_cast<double>(config.failure_detection.count());
+    return config.failure_detection +
+           Duration{round_capped(agreement_ns, Durations::kLongest.count())};
+  }
   // Cassandra's formula, which assumes exponential heartbeat gaps (github.com/apache/cassandra,
   // gms/FailureDetector.java, ArrivalWindow). The paper that it cites assumes normal gaps
   // (Hayashibara et al., SRDS 2004).

@@ -121,6 +121,7 @@ struct SampleRules {
   Duration fills_in{};
   /// Elections and the replacement of a node, which change the cluster.
   std::vector<FailureTimer> failure_timers{};
+  std::vector<FailureTimer> return_timers{};  ///< the same after a node's return
   bool acknowledges_before_replicating{};
   /// Whether a read can return what a replica has after it has missed writes.
   bool shows_missed_writes{};

@@ -33,7 +33,7 @@ constexpr auto kMoveLimitNames = std::to_array<MoveLimitName>({
     {"concurrent_senders", "the number of concurrent senders (moves_at_once, one_move_per_shard)"},
 });
 
-void describe_move_pace(const MovePace& pace, MetricSink& sink) {
+void describe_move_pace(const MovePace& pace, bool is_join, MetricSink& sink) {
   const auto kind = static_cast<std::size_t>(pace.limit);
   sink.object_if(
       pace.limit > MoveLimit::receive_throttle, "bottleneck",
@@ -46,9 +46,11 @@ void describe_move_pace(const MovePace& pace, MetricSink& sink) {
         sink.number("cpu_per_kib_us", microseconds(pace.cpu_per_kib),
                     "The CPU time of streaming a KiB, on the sender and on the receiver.");
       });
-  sink.object_if(pace.serial_joins > 0, "serial", "Present only if nodes join one at a time.", [&] {
-    sink.integer("joins", pace.serial_joins, "The joins that time_s adds up.");
-  });
+  sink.object_if(
+      pace.serial_nodes > 0, "serial", "Present only if nodes change one at a time.", [&] {
+        sink.integer("joins", is_join ? pace.serial_nodes : 0, "The joins that time_s adds up.");
+        sink.integer("leaves", is_join ? 0 : pace.serial_nodes, "The leaves that it adds up.");
+      });
   sink.object_if(pace.new_bytes_per_s > 0, "new_writes",
                  "Present only if new replicas must catch up under the throttles.", [&] {
                    sink.number("rate_bytes", pace.new_bytes_per_s,
@@ -77,13 +79,13 @@ void describe_move_time(std::string_view name, const RebalanceOperation& operati
               "The share of the stored data that it plans to move.");
   sink.in_percent();
   sink.integer("estimated", operation.finished && !pace.time_s ? 0 : 1,
-               "1 if time_s is an estimate: it outlasts the run, or includes serial joins or new "
+               "1 if time_s is an estimate: it outlasts the run, or includes serial changes or new "
                "writes.");
   sink.number("throttle_bytes", binds ? static_cast<double>(pace.throttle.count) : kUnknown,
               "The throttle that limits it, per second and node; null if none does.");
   sink.integer("at_receiver", is_at_receiver ? 1 : 0,
                "1 if that is receive_throttle, and 0 if it is throttle.");
-  describe_move_pace(pace, sink);
+  describe_move_pace(pace, operation.kind == MoveKind::join, sink);
 }
 
 std::string move_limit_text(const TimedMove& move,
@@ -158,6 +160,8 @@ void MoveCauses::add(const TimedMove& move,
   add_move_cause(limits_, move_limit_text(move, value_of));
   if (value_of(move.metric("serial/joins")) > 0)
     add_move_cause(rules_, "nodes join one at a time (serial_joins)");
+  if (value_of(move.metric("serial/leaves")) > 0)
+    add_move_cause(rules_, "nodes leave one at a time (serial_leaves)");
   if (value_of(move.metric("new_writes/over_move_rate")) >= kMinNewWriteShare)
     add_move_cause(rules_, "new replicas also catch up with new writes (throttle_new_writes)");
 }
@@ -217,9 +221,10 @@ std::vector<Problem> endless_move_warnings(
 std::vector<std::string> move_time_metrics() {
   std::vector<std::string> all;
   for (const TimedMove& move : kTimedMoves) {
-    for (const char* member : {"time_s", "estimated", "throttle_bytes", "at_receiver",
-                               "bottleneck/kind", "bottleneck/cpu_per_kib_us", "serial/joins",
-                               "new_writes/rate_bytes", "new_writes/over_move_rate"})
+    for (const char* member :
+         {"time_s", "estimated", "throttle_bytes", "at_receiver", "bottleneck/kind",
+          "bottleneck/cpu_per_kib_us", "serial/joins", "serial/leaves", "new_writes/rate_bytes",
+          "new_writes/over_move_rate"})
       all.push_back(move.metric(member));
   }
   return all;

@@ -31,6 +31,9 @@ constexpr auto kCassandraFacts = fact_table({
     {"/store/replication/read_quorum", kMajorityOfReplicas, kAssumedQuorum},
     {"/store/replication/write_quorum", kMajorityOfReplicas, kAssumedQuorum},
     {kSpeculativeRetry, "0.99", "speculative_retry is 99PERCENTILE (CQL manual, CREATE TABLE)."},
+    {kHintedHandoff, "true", "hinted_handoff_enabled (conf/cassandra.yaml)."},
+    {kReadRepair, "true",
+     "The table option read_repair is blocking (Cassandra manual, Read repair)."},
     {"/cluster/detector",
      R"("phi_accrual")",
      "phi_convict_threshold is 8 (conf/cassandra.yaml).",
@@ -48,7 +51,6 @@ constexpr auto kCassandraFacts = fact_table({
 constexpr auto kCassandraOmissions = std::to_array<ProductOmission>({
     kUnmeasuredOverheads,
     kScanRetriesAndRepair,
-    kNoHintedHandoff,
     kPowerLoss,
     kUnmarkedStatements,
     {"the dynamic snitch, which avoids slow replicas",
@@ -87,8 +89,10 @@ constinit const Database cassandra_preset{
              "No row locks: the last write wins. A read contacts only as many replicas as its "
              "consistency level needs (DataStax's manual, How are read requests accomplished?). "
              "A node can't bootstrap while another does (cassandra.consistent.rangemovement in "
-             "StorageService.java).",
-         .has_serial_joins = true},
+             "StorageService.java), or leave while it is due to receive ranges (same file, "
+             "decommission).",
+         .has_serial_joins = true,
+         .has_serial_leaves = true},
     .streams_at_default_throttle = true,
     .space = {.record_overhead = Bytes{70},
               .overhead_source = kCassandraRecord,

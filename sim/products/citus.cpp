@@ -30,6 +30,7 @@ constexpr auto kCitusFacts = fact_table({
     {"/store/replication/min_sync_backups", "0", "Assumed: a primary without standbys continues."},
     {kProductReads, R"("leader")", "citus.use_secondary_nodes is never (Configuration Reference)."},
     {"/cluster/failure_detection", R"("30s")", "ttl (Patroni manual, Dynamic Configuration)."},
+    kPatroniKeepsPrimary,
     {"/store/rebalance/moves_at_once", "1",
      "The shards of a co-location group move one at a time (Cluster Management)."},
     {kKindOfEachIndex, R"("local")", "CREATE INDEX builds an index on each shard."},

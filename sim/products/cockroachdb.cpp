@@ -35,11 +35,6 @@ constexpr auto kCockroachFacts = fact_table({
      "(pkg/base/config.go). Before 25.2, leases lasted 6 s."},
     {kConnectionResets, "true",
      "A gateway whose RPC fails tries the range's next replica (Distribution Layer)."},
-    {"/store/rebalance/receive_throttle",
-     R"("32MiB")",
-     "A store receives one snapshot at a time, at that rate (CockroachDB runbook, Set Snapshot "
-     "Rebalance & Recovery Rates).",
-     {.unless_set = kProductThrottle}},
     {kProductThrottle, R"("32MiB")", "kv.snapshot_rebalance.max_rate."},
     {"/store/rebalance/replace_after",
      R"("5min")",
@@ -86,13 +81,6 @@ constexpr auto kCockroachOmissions = std::to_array<ProductOmission>({
       }},
      Bias::pessimistic,
      "failovers take 3 to 5 s, and real ones up to 1 s less"},
-    {"a limit on what a node receives, which equals the throttle",
-     {"nodes join or leave at your own throttle",
-      [](const RunTraits& run) {
-        return run.data_moves && run.setting("/store/rebalance/receive_throttle") == "0B";
-      }},
-     Bias::optimistic,
-     "set /store/rebalance/receive_throttle too"},
     kEmptyReplicaReads,
     {"the replacement of a dead node after five minutes", kWhenNodesFailUnreplaced,
      Bias::pessimistic, "its ranges stay under-replicated; set /store/rebalance/replace_after"},
@@ -135,8 +123,13 @@ constinit const Database cockroachdb_preset{
          .election_timeout = Range<Duration>{2s, 4s},
          .source =
              "A write intent locks its row until the commit (CockroachDB's manual, Transaction "
-             "Layer). Raft election timeouts are 2 to 4 s (pkg/base/config.go).",
-         .has_leaders = true},
+             "Layer). Raft election timeouts are 2 to 4 s (pkg/base/config.go). A store receives "
+             "one snapshot at a time, at the senders' rate (CockroachDB runbook, Set Snapshot "
+             "Rebalance & Recovery Rates). Leases return to a store with 5% fewer than the mean "
+             "(kv.allocator.lease_rebalance_threshold), which is assumed to take a minute.",
+         .has_leaders = true,
+         .throttles_receivers = true,
+         .return_leaders_every = 60s},
     .known_error = {.min_ratio = 1.3, .max_ratio = 1.3, .benchmarks = 1}};
 
 constinit const DatabaseProduct cockroachdb_product{

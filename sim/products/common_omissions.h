@@ -86,15 +86,6 @@ inline constexpr ProductOmission kScanRetriesAndRepair{
      [](const RunTraits& run) { return run.nodes_fail && run.has_scans; }},
     Bias::pessimistic,
     "scans time out until the node is marked down, and repair nothing"};
-inline constexpr ProductOmission kNoHintedHandoff{
-    "hinted handoff",
-    {"a node fails",
-     [](const RunTraits& run) {
-       return run.nodes_fail && run.has_writes &&
-              run.setting("/store/replication/hinted_handoff") == "false";
-     }},
-    Bias::optimistic,
-    "recovery adds no load; set /store/replication/hinted_handoff"};
 inline constexpr ProductOmission kUnmarkedStatements{
     "statements that are not marked idempotent, which drivers do not resend",
     {"a node fails",

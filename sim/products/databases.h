@@ -8,6 +8,7 @@
 #include "sim/config/fields.h"
 #include "sim/engine/units.h"
 #include "sim/products/contention.h"
+#include "sim/products/record_layout.h"
 
 namespace shardsim {
 
@@ -48,6 +49,10 @@ struct ProductBehavior {
   bool is_in_memory{};               ///< whether /cluster/node/memory limits the data
   bool has_serial_joins{};           ///< default of /store/rebalance/serial_joins
   bool throttles_new_writes{};       ///< default of /store/rebalance/throttle_new_writes
+  bool has_serial_leaves{};          ///< default of /store/rebalance/serial_leaves
+  bool is_unthrottled{};             ///< whether /store/rebalance/throttle defaults to no limit
+  bool throttles_receivers{};        ///< whether /store/rebalance/receive_throttle defaults to that
+  std::optional<Duration> return_leaders_every{};  ///< default of the setting of that name
 };
 
 /// A database's write-ahead log timings: the defaults of `cluster.node.log` if that is enabled.
@@ -64,7 +69,8 @@ struct SpaceNeeds {
   std::string_view overhead_source{};
   double compaction_reserve{};  ///< the share of a disk that its manual keeps free
   std::string_view reserve_source{};
-  Bytes series_memory{};  ///< the default of /time_series/series_memory
+  RecordLayout record_layout{};  ///< the default of /cluster/node/record_layout
+  Bytes series_memory{};         ///< the default of /time_series/series_memory
   std::string_view series_source{};
   bool stores_rows_uncompressed{};  ///< by default, at least if they are as small as a report of
                                     ///< points

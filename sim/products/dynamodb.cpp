@@ -67,6 +67,8 @@ constexpr auto kDynamoFacts = fact_table({
      kDynamoEventualReads},
     {"/store/limits/key_writes", R"("1000/s")",
      "1,000 write units per partition, as writes of up to 1 KB (same page)."},
+    {"/store/limits/throttles", "true",
+     "Requests beyond a partition's throughput are throttled (same page)."},
     {"/store/limits/read_unit", R"("4KiB")",
      "A Query pays for the total size of its items, in units of 4 KB (Developer Guide, Read and "
      "write operations)."},
@@ -92,11 +94,11 @@ constexpr auto kDynamoOmissions = std::to_array<ProductOmission>({
       [](const RunTraits& run) { return run.has_local_index && run.has_updates; }},
      Bias::optimistic,
      "changing an indexed attribute takes two more write units"},
-    {"throttling",
+    {"throttling by partition and table",
      {"/store/capacity is not set",
       [](const RunTraits& run) { return run.setting("/store/capacity/partitions").empty(); }},
      Bias::optimistic,
-     "limits are checked per key, not per partition or table, and refuse no request"},
+     "only the limits of each key apply"},
     {"the split of a hot partition key by sort key, after some minutes",
      {"a table has a sort key",
       [](const RunTraits& run) {

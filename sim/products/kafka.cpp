@@ -24,9 +24,15 @@ constinit const Database kafka_preset{
                      "The controller elects new leaders after broker.session.timeout.ms, 9 "
                      "s by default (KRaftConfigs.java). A new broker gets no existing "
                      "partitions (Kafka manual, Expanding your cluster). A reassignment's throttle "
-                     "includes new writes (same manual, Safe usage of throttled replication).",
+                     "includes new writes (same manual, Safe usage of throttled replication). "
+                     "There is none by default (QuotaConfig.java), and --throttle limits senders "
+                     "and receivers (ReassignPartitionsCommand.java). Preferred leaders return "
+                     "within 300 s (ReplicationConfigs.java).",
                  .has_leaders = true,
                  .joins_move_nothing = true,
-                 .throttles_new_writes = true}};
+                 .throttles_new_writes = true,
+                 .is_unthrottled = true,
+                 .throttles_receivers = true,
+                 .return_leaders_every = 300s}};
 
 }  // namespace shardsim::product_facts

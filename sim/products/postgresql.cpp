@@ -40,6 +40,7 @@ constexpr auto kPostgresFacts = fact_table({
     {"/store/replication/min_sync_backups", "0", "Assumed: a primary without standbys continues."},
     {kProductReads, R"("leader")",
      "Assumed. With follower, the standbys are read replicas (PostgreSQL manual, Hot Standby)."},
+    kPatroniKeepsPrimary,
     {kKindOfEachIndex, R"("local")", kHasOnePrimary},
     {kKindOfEachPlannedIndex, R"("local")", kHasOnePrimary},
     {kProductRebuildSenders, R"("first")", kPatroniClonesLeader},
@@ -87,6 +88,7 @@ constinit const Database postgresql_preset{
     .space = {.record_overhead = Bytes{68},
               .overhead_source =
                   "Measured: PostgreSQL 15, with a bigint primary key and its index.",
+              .record_layout = RecordLayout::pages,
               // TOAST compresses only rows above about 2 kB (PostgreSQL manual, TOAST).
               .stores_rows_uncompressed = true},
     .known_error = {.min_ratio = 0.43, .max_ratio = 0.43, .benchmarks = 1}};

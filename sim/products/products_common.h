@@ -87,6 +87,13 @@ inline constexpr FactFormula kTenReplicasPerCore{
     }};
 inline constexpr FactCondition kUnlessRangeCountIsSet{.unless_set = "/store/placement/partitions"};
 
+inline constexpr FactRow kPatroniKeepsPrimary{
+    "/store/replication/keeps_restarted_leader", "true",
+    "A primary that restarts within the ttl keeps its leader lock (Patroni manual, Dynamic "
+    "Configuration)."};
+inline constexpr std::string_view kHintedHandoff = "/store/replication/hinted_handoff";
+inline constexpr std::string_view kReadRepair = "/store/replication/read_repair";
+
 /// The measured costs of the system `table` include it. The fact must precede that of the database.
 inline constexpr FactRow kPostgresWriteKib{
     "/cluster/node/service/write_kib",

@@ -20,7 +20,12 @@ constexpr auto kRedisFacts = fact_table({
     {kProductSlots, "16384", "Redis cluster specification."},
     {kProductSubrequests, R"("batch_per_partition")",
      "The keys of one command must be in one slot (same source); SCAN goes to each master."},
-    {"/cluster/node/queue", "10000", "Assumed: one waiting command for each of maxclients."},
+    {"/cluster/node/queue", "1000000",
+     "Redis rejects no command: maxclients limits only connections (redis.conf). The bound "
+     "protects the simulator's memory."},
+    {"/cluster/agreement_delay", "0.3",
+     "A majority of the masters must report the failure, and each pings the others every half "
+     "timeout (specification). Measured failovers took 20 to 24 s."},
     {kProductScheme, R"("primary_backup")", "Redis cluster specification."},
     {kProductReplicaSets, R"("dedicated")", "A replica has all slots of one master (same source)."},
     {kProductReplicas, "2", "One replica per master is recommended (Scale with Redis Cluster)."},
@@ -30,6 +35,10 @@ constexpr auto kRedisFacts = fact_table({
     {"/store/replication/majority_of_primaries", "true",
      "A majority of the masters elects a replica, and a minority serves no requests "
      "(clusterUpdateState in Redis's source)."},
+    {"/store/replication/keeps_restarted_leader", "true",
+     "No failover begins before cluster-node-timeout (specification, Failure detection)."},
+    {"/store/replication/restart_delay", R"("2s")", "CLUSTER_WRITABLE_DELAY (Redis's source)."},
+    {"/store/replication/hold_down", "2", "CLUSTER_FAIL_UNDO_TIME_MULT (Redis's source)."},
     {"/store/rebalance/moves_at_once", "1",
      "redis-cli moves one slot at a time (clusterManagerMoveSlot in redis-cli.c)."},
     {"/store/rebalance/batch", "10", "CLUSTER_MANAGER_MIGRATE_PIPELINE (redis-cli.c)."},
@@ -49,8 +58,6 @@ constexpr auto kRedisOmissions = std::to_array<ProductOmission>({
      {"a request has several keys", [](const RunTraits& run) { return run.has_batches; }},
      Bias::optimistic,
      "all its commands are pipelined, so it takes one round trip, not one per slot"},
-    {"the time that the masters take to agree that a node has failed", kWhenNodesFail,
-     Bias::optimistic, "measured failovers took 2 to 9 s longer"},
     {"the servers' work for each call of a migration", kWhenDataMoves, Bias::optimistic,
      "measured joins of 400k to 3M keys took 1.6 to 4.2 times as long"},
     kReplicationOfMovedData,
@@ -85,7 +92,8 @@ constinit const Database redis_preset{
          .is_in_memory = true},
     .space = {.record_overhead = Bytes{107},
               .overhead_source =
-                  "Measured: Redis 7.0.15, with a 16-byte key and a 32-byte string."},
+                  "Measured: Redis 7.0.15, with a 16-byte key and strings of 32 B to 16 KiB.",
+              .record_layout = RecordLayout::size_classes},
     .known_error = {.min_ratio = 1.7, .max_ratio = 1.7, .benchmarks = 1}};
 
 constinit const DatabaseProduct redis_cluster_product{

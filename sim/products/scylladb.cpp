@@ -12,7 +12,7 @@ namespace {
 constexpr std::string_view kScyllaCpu =
     "Rule of thumb: 12,500 operations/s of up to 1 KB per physical core, or two vCPUs (ScyllaDB "
     "manual, Maximizing Scylla Performance), minus the cost of 1 KiB.";
-constexpr Cost kScyllaKib{8us, "Assumed: as for stream."};
+constexpr Cost kScyllaKib{8us, "Assumed: as for streaming mutations, at 128 MB/s per shard."};
 constexpr std::string_view kWithOperation = "Included in the cost of an operation.";
 
 constexpr auto kScyllaFacts = fact_table({
@@ -32,6 +32,9 @@ constexpr auto kScyllaFacts = fact_table({
     {"/store/replication/write_quorum", kMajorityOfReplicas, kAssumedQuorum},
     {kSpeculativeRetry, "0.99",
      "speculative_retry is 99PERCENTILE (ScyllaDB manual, CREATE TABLE)."},
+    {kHintedHandoff, "true", "hinted_handoff_enabled (db/config.cc)."},
+    {kReadRepair, "true",
+     "A read repairs the replicas whose digests differ (ScyllaDB manual, Read Repair)."},
     {kConnectionResets, "true", kDriverTriesNextNode},
     {"/cluster/failure_detection", R"("20s")", "failure_detector_timeout_in_ms (db/config.cc)."},
     {kProductThrottle, R"("10GB")",
@@ -48,7 +51,6 @@ constexpr auto kScyllaFacts = fact_table({
 constexpr auto kScyllaOmissions = std::to_array<ProductOmission>({
     kUnmeasuredOverheads,
     kScanRetriesAndRepair,
-    kNoHintedHandoff,
     kPowerLoss,
     kUnmarkedStatements,
     {"the lower priority of streaming", kWhenDataMoves, Bias::pessimistic,
@@ -82,9 +84,9 @@ constinit const Database scylladb_preset{
                 .scan_row = {1us, kIterator},
                 .read_kib = kScyllaKib,
                 .write_kib = kScyllaKib,
-                .stream = {8us,
-                           "Upper bound: nodes with 8 vCPUs migrated tablets at 1 GB/s, limited by "
-                           "their disks (github.com/scylladb/scylladb/issues/25667)."}},
+                .stream = {1'200ns,
+                           "One shard streamed a tablet's files at 836 MB/s on loopback (ScyllaDB, "
+                           "commit 4018dc7f0d)."}},
     .behavior = {.contention = Contention::shard_per_core,
                  .reads_only_from_quorum = true,
                  .source = "Each partition belongs to one core (ScyllaDB's shard-per-core "

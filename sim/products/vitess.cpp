@@ -43,6 +43,8 @@ constexpr auto kVitessFacts = fact_table({
      "Semi-sync is recommended, although the default policy is asynchronous (Durability Policy). "
      "It waits for one replica; the model waits for all that are up."},
     {kProductReads, R"("leader")", "vtgate's --default_tablet_type is PRIMARY."},
+    {"/store/replication/merges_reads", "true",
+     "vttablet's --enable-consolidator is on by default."},
     {"/cluster/failure_detection", R"("6s")",
      "VTOrc's --instance-poll-time of 5 s plus its --recovery-poll-duration of 1 s."},
     {"/store/limits/recommended_node_size", R"("250GB")",
@@ -77,15 +79,15 @@ constexpr auto kVitessOmissions = std::to_array<ProductOmission>({
     kRoutersInOutage,
     {"a rebuild from a backup", kWhenDisksAreLost, Bias::pessimistic,
      "a live tablet sends the data"},
-    // vttablet's --enable-consolidator is on by default.
-    {"the query consolidator, which merges identical concurrent reads",
-     {"reads are not coalesced, and keys may be hot",
+    {"the consolidator's work for a read that it merges with another",
+     {"reads are merged, and keys may be hot",
       [](const RunTraits& run) {
         return run.has_reads && !run.coalesces_reads &&
+               run.setting("/store/replication/merges_reads") == "true" &&
                run.setting("/workload/keys/distribution") != "uniform";
       }},
-     Bias::pessimistic,
-     "a hot key's reads load its shard too much; add coalescing to /store/mitigations"},
+     Bias::optimistic,
+     "a hot key's reads take at most one core"},
 });
 
 /// From the errors of vtgate's planner (go/vt/vtgate/planbuilder), which were not tried on Vitess.

@@ -139,6 +139,7 @@ class ChangeList {
         : needs_whole_faults_                           ? to - from
                                                         : Duration{0});
     add(to, {}, {});
+    for (const FailureTimer& timer : rules_.return_timers) add(to, timer.earliest, timer.latest);
     // A leader that has restarted is still replaced by an election.
     for (const FailureTimer& timer : timers_) add(from, timer.earliest, timer.latest);
   }

@@ -1,17 +1,13 @@
 #include "sim/scenario/product_defaults.h"
 
 #include <algorithm>
-#include <cmath>
 #include <cstdint>
-#include <cstdlib>
 #include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sim/cluster/cluster_config.h"
-#include "sim/cluster/fault_config.h"
-#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/products/products.h"
 
@@ -167,30 +163,10 @@ class ProductDefaults {
     }
     JsonValue value = parse_json(fact.value, std::string{product_.name});
     if (fact.setting != kSlotsPointer) return value;
-    // Every shard needs a slot, also those that join.
+    // Every shard needs a slot. Those that join get none, since the table exists by then.
     const std::uint64_t per_shard =
         text_at(config_, kReplicaSetsPointer) == "dedicated" ? replicas : 1;
-    return number(std::max(parse_count(value).value.value_or(1),
-                           (nodes + joining_nodes(nodes, per_shard)) / per_shard));
-  }
-
-  std::uint64_t joining_nodes(std::uint64_t nodes, std::uint64_t per_shard) const {
-    constexpr double kMaxPercent = 1e5;
-    if (product_.is_unsharded) return 0;
-    std::uint64_t joining = 0;
-    for (const std::string& pointer : expand_wildcards(config_, "/events/*/add_nodes")) {
-      const std::string text{text_at(config_, pointer)};
-      if (!text.ends_with('%')) {
-        joining += count_at(pointer, 0);
-        continue;
-      }
-      EventConfig join;
-      join.add_percent = std::fmin(std::fmax(leading_double(text).value_or(0), 0), kMaxPercent);
-      join.resolve_percentages(static_cast<std::uint32_t>(nodes),
-                               static_cast<std::uint32_t>(per_shard));
-      joining += join.add_nodes.value_or(0);
-    }
-    return joining;
+    return number(std::max(parse_count(value).value.value_or(1), nodes / per_shard));
   }
 
   JsonValue& config_;

@@ -226,8 +226,9 @@ void Scenario::describe_system(Fields& f) {
   f.field("cluster", cluster, "The nodes, their topology and their network.");
   if (system_part<DeclaredSettingTraits>().setting_traits().has_own_stored_sizes) {
     cluster.node.storage.record_overhead = Bytes{};
-    f.without_effect("cluster/node/record_overhead",
-                     "this system's stored sizes include their overhead (/system)");
+    cluster.node.storage.record_layout = RecordLayout::exact;
+    for (const char* setting : {"cluster/node/record_overhead", "cluster/node/record_layout"})
+      f.without_effect(setting, "this system's stored sizes include their overhead (/system)");
   }
   describe_system_specific_settings(f);
   f.object("store", "The data store: placement, replication and rebalancing.",

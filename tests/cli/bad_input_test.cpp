@@ -369,7 +369,7 @@ const BadConfig kBadConfigs[] = {
      {R"x(c.json:1: /store/replication/hint_throttle: 0 is out of range; at least 1B)x"}},
     {"mixture of one", R"x({"cluster": {"network": {"jitter": {"mixture": [{"share": 1, "of": "1ms"}]}}}})x",
      {R"x(c.json:1: /cluster/network/jitter: a mixture needs two parts or more, [{ "share": p, "of": … }, …], not [{"share": 1, "of": "1ms"}])x"}},
-    {"no spare node for hints", R"x({"cluster": {"nodes": 3}, "store": {"replication": {"hinted_handoff": true}}})x",
+    {"no spare node for hints", R"x({"cluster": {"nodes": 3}, "store": {"replication": {"hinted_handoff": true, "sloppy_quorum": true}}})x",
      {R"x(c.json:1: /store/replication/hinted_handoff: 3 nodes are all replicas of every key, and none is left to keep hints (/cluster/nodes); at least 4)x"}},
     {"a hedge after the time-out", R"x({"clients": {"timeout": "50ms", "hedge": {"after": "50ms"}}})x",
      {R"x(c.json:1: /clients/hedge/after: the first attempt times out before the hedge is sent; use less than /clients/timeout)x"}},

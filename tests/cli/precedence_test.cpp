@@ -78,13 +78,14 @@ TEST_F(Precedence, PresetAndProfileReplaceOnlyWhatTheySupply) {
   EXPECT_EQ(number(cell("time_series", {"time_series.preset=mimir"}), "/time_series/window"), 7200);
 }
 
-TEST_F(Precedence, ProductBringsItsCostsQuorumsAndThrottleButNotItsFailureDetection) {
+TEST_F(Precedence, ProductBringsItsCostsQuorumsThrottleAndFailureDetection) {
   const ConfigFile config = cell("feed", {"product=Cassandra"});
   EXPECT_NE(resolved(config, "/cluster/node/service/put").find("250us"), std::string::npos);
   EXPECT_EQ(number(config, "/store/replication/read_quorum"), 2);
   EXPECT_EQ(number(config, kThrottleSetting), 24 << 20);
   EXPECT_EQ(number(config, kReceiveThrottleSetting), 0);
-  EXPECT_EQ(number(config, "/cluster/failure_detection"), 0.2);
+  EXPECT_EQ(resolved(config, "/cluster/detector"), R"("phi_accrual")");
+  EXPECT_EQ(number(cell("feed", {"database=postgresql"}), "/cluster/failure_detection"), 30);
 }
 
 TEST_F(Precedence, UsersCopyOfAProblemOverridesAPresetWithAWarning) {

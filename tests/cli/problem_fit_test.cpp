@@ -39,7 +39,7 @@ TEST(FittedProblem, TimeToAdaptCoversTheFailoverAndATimeout) {
   EXPECT_EQ(time_in_outage({}), 500ms);
   EXPECT_EQ(time_in_outage({kSlowDetection}), 5s + 250ms);
   EXPECT_EQ(time_in_outage({"product=dynamodb"}), 3s + 250ms);
-  EXPECT_EQ(time_in_outage({"product=redis_cluster"}), 200ms + 1s + 250ms);
+  EXPECT_EQ(time_in_outage({"product=redis_cluster"}), 200ms + 60ms + 1s + 250ms);
   EXPECT_EQ(time_in_outage({"product=cockroachdb"}), 5s + 250ms);
   EXPECT_EQ(fitted({kSlowDetection}).scenario(2).challenge.adapt, 500ms);
 }
@@ -51,14 +51,6 @@ TEST(FittedProblem, UsersOwnTimesStay) {
   EXPECT_EQ(time_in_outage({kSlowDetection}, R"("events": [{"at": "1200ms", "crash": [0]}])"),
             500ms);
   EXPECT_EQ(time_in_outage({kSlowDetection, "challenges.outage.events.0.for=2s"}), 500ms);
-}
-
-TEST(FittedProblem, DetectionFasterThanTheProductsIsStated) {
-  EXPECT_EQ(fitted({}).notes.lines, Texts{});
-  EXPECT_EQ(
-      fitted({"product=cassandra"}).notes.lines,
-      Texts{
-          "Optimistic: cluster.failure_detection is 200ms, but cassandra takes 18.4s by default"});
 }
 
 TEST(FittedProblem, DesignThatTheProductLacksRunsOnlyIfSelected) {

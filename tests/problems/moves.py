@@ -102,6 +102,27 @@ class SerialJoins(MoveTest):
         self.assertIn("nodes join one at a time (serial_joins)", text)
 
 
+class ProductsMoves(MoveTest):
+    KAFKA = {"cluster.node.database": "kafka", "store.rebalance.on_join": "move"}
+
+    def test_cassandra_nodes_leave_one_at_a_time(self):
+        leave = self.cell("kv_store", "ring", "leave", **CASSANDRA, zones=1, leave=3)["rebalance"]["leave"]
+        self.assert_within(leave["time_s"], 12e12 * (1 / 12 + 1 / 11 + 1 / 10) / (24 << 20), 0.1)
+        self.assertEqual(leave["serial"]["leaves"], 3)
+
+    def test_kafka_throttles_the_receiver_too(self):
+        self.assert_within(self.join(**self.KAFKA)["time_s"], DATA / 7 / 1e6, 0.05)
+
+    def test_kafka_has_no_throttle_by_default(self):
+        join = self.cell("kv_store", "ring", "join", **self.KAFKA, rate=500)["rebalance"]["join"]
+        self.assertIsNone(join["throttle_bytes"])
+
+    def test_join_adds_no_shards_to_a_citus_table(self):
+        result = self.result("kv_store", "ring", "join", product="citus", nodes=96, rate=1000, join=30)
+        self.assertEqual(result["config"]["store"]["placement"]["slots"], 32)
+        self.assertEqual(result["metrics"]["rebalance"]["keys_moved_over_all"], 0)
+
+
 class NewWrites(MoveTest):
     def test_new_writes_take_their_part_of_the_throttle(self):
         settings = WRITES | {"store.rebalance.receive_throttle": "1MB"}

@@ -101,7 +101,7 @@ class Valkey(Deployment):
     shards, replicas, keys, value_bytes = redis_cluster.MASTERS, 2, 400_000, 1000
 
     def __init__(self, first_port: int, folder: Path, stack: contextlib.ExitStack) -> None:
-        self.cluster = redis_cluster.Cluster("valkey", first_port, folder, stack)
+        self.cluster = redis_cluster.Cluster(self.program.removesuffix("-server"), first_port, folder, stack)
         self.primary = self.cluster.masters[0]
         self.command = "SET {} " + random.randbytes(self.value_bytes // 2).hex()
         self.cluster.send(self.command, map(str, range(self.keys)))
@@ -223,6 +223,7 @@ DEPLOYMENTS: dict[str, type[Deployment]] = {"valkey": Valkey, "mongodb": MongoDB
 
 class Write(NamedTuple):
     key: int
+    due: float
     end: float
     failed: bool
 
@@ -235,7 +236,7 @@ def client_load(deployment: Deployment) -> Iterator[list[Write]]:
     def attempt(key: int, due: float) -> Write:
         acknowledged = deployment.write(key)
         end = time.monotonic()
-        return Write(key, end, not acknowledged or end - due > TIMEOUT_S)
+        return Write(key, due, end, not acknowledged or end - due > TIMEOUT_S)
 
     def send() -> list[Write]:
         attempts, due = [], time.monotonic()

@@ -86,7 +86,9 @@ Task<Reply> Table::count_as_stale(Task<Reply> read, PendingWrites::Entry missed)
 
 bool Table::admit_and_count(const CoordinatedRequest& coordinated,
                             std::span<const ReadAccess> accesses, Bytes row_size) {
-  if (mitigations_ != nullptr && !mitigations_->admit_scan(accesses, row_size)) return false;
+  if (mitigations_ != nullptr &&
+      !mitigations_->admit_scan(*coordinated.attempt, accesses, row_size))
+    return false;
   for (const ReadAccess& access : accesses) {
     scan_totals_.bytes += static_cast<double>(access.rows) * static_cast<double>(row_size.count);
     if (!access.is_keyed) {
@@ -209,9 +211,8 @@ void report_growth(const std::vector<double>& stored, double added_bytes_per_s,
 void Table::accumulate(const Workload& workload, OperationId insert, double bytes_per_insert) {
   const std::vector<double> rates = workload.history().per_s;
   if (insert.index() >= rates.size()) return;
-  const Bytes overhead = shards_.cluster().config().node.storage.record_overhead;
   const double with_overhead =
-      std::fmax(ratio(shards_.record_size().count, (shards_.record_size() - overhead).count), 1);
+      std::fmax(ratio(shards_.record_size().count, shards_.setup_.value_size.count), 1);
   shards_.added_bytes_per_s_ = rates[insert.index()] * bytes_per_insert * with_overhead;
 }
 

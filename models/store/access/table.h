@@ -99,7 +99,7 @@ class Table {
   }
 
   NodeId leader_of(const Key& key) { return replication_->leader_of(key); }
-  bool covers_all_partitions() { return replication_->covers_all_partitions(); }
+  bool accepts_requests(const Route& route) { return replication_->accepts_requests(route); }
 
   /// Declares that each request of this operation in the workload's history adds these bytes to
   /// each replica, before the overhead of its records.

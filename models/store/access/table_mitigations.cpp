@@ -44,6 +44,10 @@ TableMitigations::TableMitigations(Table& table, const Mitigations::OfTable& mit
   if (rate_limiter_) hottest_limited_.emplace(counters);
   if (limits_.key_reads.per_second > 0) hottest_reads_.emplace(counters);
   if (limits_.key_writes.per_second > 0) hottest_writes_.emplace(counters);
+  if (limits_.throttles && limits_.enforced) {
+    if (hottest_reads_) read_limiter_.emplace(limits_.key_reads, LimitsConfig::kThrottleBurst);
+    if (hottest_writes_) write_limiter_.emplace(limits_.key_writes, LimitsConfig::kThrottleBurst);
+  }
   if (mitigations.salted != nullptr && mitigations.salted->is_proportional())
     mitigations.salted->set_layout(*load_, layout_of_salts());
 }
@@ -192,8 +196,9 @@ Task<Reply> TableMitigations::access_salt(const CoordinatedRequest& coordinated,
   record.key = salted_record(record.key, salt);
   RecordAccess charged = record;
   if (!record.is_read) charged.size = charged_write_size(coordinated.request(), record.size);
+  if (!count_toward_key_limits(*coordinated.attempt, charged, limits_.after_splits))
+    return throttled_reply();
   charge_capacity(charged);
-  count_toward_key_limits(charged, limits_.after_splits);
   if (record.is_read)
     return table_.get_record(coordinated, record.key, record.size, record.records);
   table_.count_new_record(coordinated, record.key, salt > 0 && salted_->stores_copies());
@@ -279,7 +284,8 @@ SaltRange TableMitigations::begin_scan_of_key(const CoordinatedRequest& coordina
   return salted_->salts_of(collection_of(key), attempt, attempt.steps + key_index, true);
 }
 
-bool TableMitigations::admit_scan(std::span<const ReadAccess> accesses, Bytes row_size) {
+bool TableMitigations::admit_scan(const Attempt& attempt, std::span<const ReadAccess> accesses,
+                                  Bytes row_size) {
   const auto read_of = [row_size](const ReadAccess& access) {
     return RecordAccess{access.key, size_of_rows(access.rows, row_size), 1, true};
   };
@@ -292,8 +298,8 @@ bool TableMitigations::admit_scan(std::span<const ReadAccess> accesses, Bytes ro
     if (!has_capacity_for(read_of(access))) return false;
   }
   for (const ReadAccess& access : accesses) {
+    if (access.is_keyed && !count_toward_key_limits(attempt, read_of(access), false)) return false;
     charge_capacity(read_of(access));
-    if (access.is_keyed) count_toward_key_limits(read_of(access), false);
   }
   return true;
 }
@@ -343,14 +349,20 @@ void TableMitigations::charge_capacity(const RecordAccess& record) {
   capacity_->consume_units(collection_of(record.key), capacity_units_of(record), simulation_.now());
 }
 
-void TableMitigations::count_toward_key_limits(const RecordAccess& record, bool by_sort_key) {
+bool TableMitigations::count_toward_key_limits(const Attempt& attempt, const RecordAccess& record,
+                                               bool by_sort_key) {
   std::optional<HottestKeyMeter>& meter = record.is_read ? hottest_reads_ : hottest_writes_;
-  if (!meter || (has_batched_writes_ && !record.is_read)) return;
+  if (!meter || (has_batched_writes_ && !record.is_read)) return true;
   const auto bytes = static_cast<double>(record.size.count);
-  meter->add(by_sort_key && table_.key_scheme().is_composite_key() ? record.key.position
-                                                                   : collection_of(record.key).hash,
-             record.is_read ? limits_.reads_of(bytes)
-                            : record.records * limits_.writes_of(bytes / record.records));
+  const std::uint64_t key = by_sort_key && table_.key_scheme().is_composite_key()
+                                ? record.key.position
+                                : collection_of(record.key).hash;
+  const double units = record.is_read ? limits_.reads_of(bytes)
+                                      : record.records * limits_.writes_of(bytes / record.records);
+  std::optional<KeyRateLimiter>& limiter = record.is_read ? read_limiter_ : write_limiter_;
+  // The retries of throttled requests are no demand of the workload.
+  if (!limiter || attempt.number == 0) meter->add(key, units);
+  return !limiter || limiter->try_admit(key, simulation_.now(), static_cast<std::int64_t>(units));
 }
 
 }  // namespace shardsim

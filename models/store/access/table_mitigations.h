@@ -56,7 +56,7 @@ class TableMitigations {
   void apply_salts(const CoordinatedRequest& coordinated, const ReadQuery& query,
                    FrameVector<KeyRead>& keys);
   /// Charges all accesses of a scan, or none if any is throttled.
-  bool admit_scan(std::span<const ReadAccess> accesses, Bytes row_size);
+  bool admit_scan(const Attempt& attempt, std::span<const ReadAccess> accesses, Bytes row_size);
   Task<Reply> throttled_reply();
 
   /// Whether the write would be admitted now, under every salt that it may get. Counts a throttled
@@ -126,7 +126,9 @@ class TableMitigations {
   bool has_capacity_for(const RecordAccess& record);
   bool is_within_rate_limit(const RecordAccess& record);
   void charge_capacity(const RecordAccess& record);
-  void count_toward_key_limits(const RecordAccess& record, bool by_sort_key);
+  /// Returns false if the access is throttled.
+  bool count_toward_key_limits(const Attempt& attempt, const RecordAccess& record,
+                               bool by_sort_key);
 
   Table& table_;
   Simulation& simulation_;
@@ -145,6 +147,8 @@ class TableMitigations {
   std::optional<OperationId> range_scan_;
   // Each is empty without its limit.
   std::optional<KeyRateLimiter> rate_limiter_;
+  std::optional<KeyRateLimiter> read_limiter_;
+  std::optional<KeyRateLimiter> write_limiter_;
   std::optional<HottestKeyMeter> hottest_reads_;
   std::optional<HottestKeyMeter> hottest_writes_;
   std::optional<HottestKeyMeter> hottest_limited_;  ///< counts what rate_limiter_ is asked for

@@ -39,6 +39,12 @@ void describe_leader_election_settings(LeaderConfig& config, std::uint32_t repli
                  "no successor serves before then.",
                  {Duration{0}, Duration{3'600'000'000'000}});
   settings.choice("reads", config.reads, kReads, "Which replicas serve reads.");
+  settings.field(
+      "merges_reads", config.merges_reads,
+      "A read at the leader shares the work of an identical one in progress, as in Vitess.");
+  settings.field("restart_delay", config.restart_delay,
+                 "How long a restarted leader that needs no election refuses requests.",
+                 {Duration{0}, Duration{3'600'000'000'000}});
   settings.field("max_staleness", config.max_staleness, "Max staleness of a follower read.",
                  {Duration{1'000'000}, Duration{3'600'000'000'000}});
   settings.field(
@@ -93,6 +99,15 @@ void describe_primary_backup_settings(LeaderConfig& config, std::uint32_t replic
   settings.field("majority_of_primaries", config.majority_of_primaries,
                  "A backup is promoted only while a majority of all primaries is up, and all "
                  "requests fail while half of them are marked down, as in Redis Cluster.");
+  settings.field("keeps_restarted_leader", config.keeps_restarted_leader,
+                 "A primary that restarts with its data before it is marked down stays primary.");
+  settings.field(
+      "hold_down", config.hold_down,
+      "With full_coverage, a primary that was marked down and has no successor stops the "
+      "other primaries for this multiple of /cluster/failure_detection, even if it returns.",
+      {0, 100});
+  if (!config.full_coverage)
+    settings.without_effect("hold_down", "no failure stops the other primaries (./full_coverage)");
   if (config.commit == PrimaryCommit::none || replication_factor == 1) {
     settings.without_effect("min_sync_backups",
                             "no commit waits for a backup (./commit, ./replicas)");

@@ -65,6 +65,10 @@ void LimitsConfig::describe(Fields& settings) {
   settings.field("after_splits", after_splits,
                  "Where a table's partition key can split by sort key, key_reads and key_writes "
                  "apply to each sort key. Otherwise they apply to all together.");
+  settings.field(
+      "throttles", throttles,
+      "Requests beyond key_reads and key_writes fail, as in DynamoDB. Otherwise these limits "
+      "are only checked.");
   settings.field("enforced", enforced,
                  "A design that breaks a limit is flagged and ranked last. Otherwise it only gets "
                  "a warning.");
@@ -73,6 +77,11 @@ void LimitsConfig::describe(Fields& settings) {
       "Rate limit per partition key: reads and writes above this rate are throttled, after a "
       "burst of one second's worth. 0: none.",
       kAnyRate);
+  if (!enforced) settings.without_effect("throttles", "limits only give warnings (./enforced)");
+  for (const Rate limit : {key_reads, key_writes}) {
+    if (throttles && limit.per_second > 0 && limit.per_second < 1)
+      settings.objection("throttles", "a limit that throttles must be at least 1/s");
+  }
   if (key_rate_limit.per_second > 0 && key_rate_limit.per_second < 1e-3)
     settings.objection("key_rate_limit", "the rate limit is too low; at least 0.001/s, or 0");
 }

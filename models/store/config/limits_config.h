@@ -21,6 +21,9 @@ struct PartitionKeyExtremes {
 
 /// The `limits` of a store. A limit of 0 is not checked.
 struct LimitsConfig {
+  /// The burst that `throttles` allows. It is assumed, and just absorbs random arrivals.
+  static constexpr Duration kThrottleBurst{100'000'000};
+
   Bytes partition_size{};
   Bytes recommended_partition_size{};
   Bytes recommended_node_size{};
@@ -31,6 +34,7 @@ struct LimitsConfig {
   Bytes read_unit{};
   Bytes write_unit{};
   bool after_splits{true};  ///< whether the rates of a partition key's sort keys count separately
+  bool throttles{};
 
   void describe(Fields& settings);
   /// What one read of `bytes`, in any number of rows, counts toward `key_reads`.

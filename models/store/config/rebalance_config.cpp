@@ -135,6 +135,8 @@ void RebalanceConfig::describe(Fields& settings) {
       "\"4MB/s/core\" follows /cluster/node/cores, and \"unlimited\" is 1PB/s.",
       {Bytes{1}, Bytes{INT64_MAX}});
   settings.plausible_from(kMinPlausibleThrottle);
+  has_own_receive_throttle |= settings.sets("receive_throttle");
+  if (throttles_receivers_by_default && !has_own_receive_throttle) receive_throttle = throttle;
   settings.size_per_second("receive_throttle", receive_throttle,
                            "Max bytes per second that each node receives likewise; 0: no limit; "
                            "\"same\": as ./throttle.",
@@ -151,6 +153,7 @@ void RebalanceConfig::describe(Fields& settings) {
   settings.field("serial_joins", serial_joins,
                  "Nodes that are added together join one at a time, as in Cassandra. The run "
                  "streams to all at once, and estimates the join time.");
+  settings.field("serial_leaves", serial_leaves, "The same for nodes that are removed together.");
   settings.field("throttle_new_writes", throttle_new_writes,
                  "A new replica also receives its new writes under the throttles until it has "
                  "caught up, as in Kafka. This affects only the estimated time of a move.");

@@ -61,6 +61,8 @@ inline constexpr std::size_t kMaxChunksInFlight = 64;
 /// The `rebalance` settings: what triggers rebalancing, which planner chooses the moves, and how
 /// fast data is streamed.
 struct RebalanceConfig {
+  static constexpr Bytes kUnlimited{1'000'000'000'000'000};
+
   Bytes throttle{25'000'000};  ///< max bytes/s per sending node
   Bytes chunk{std::int64_t{64} * 1024};
   std::size_t planner{};                    ///< index into built_in_planners(), then the plug-ins
@@ -89,6 +91,9 @@ struct RebalanceConfig {
   bool instant{};  ///< whether data moves without taking time or resources
   bool serial_joins{};
   bool throttle_new_writes{};
+  bool serial_leaves{};
+  bool throttles_receivers_by_default{};  ///< by the database, at the rate of the senders
+  bool has_own_receive_throttle{};
 
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);

@@ -24,8 +24,8 @@ void describe_repair_settings(RepairConfig& config, std::uint32_t replicas,
       "repaired. Replicas that reply after the quorum are repaired in the background.");
   settings.field(
       "hinted_handoff", config.hinted_handoff,
-      "Another node stores writes for a replica that is marked down, as hints, and delivers "
-      "them when the replica recovers.");
+      "The coordinator stores writes for a replica that is marked down, as hints, and delivers "
+      "them when the replica recovers. With sloppy_quorum or routers, another node stores them.");
   settings.only_where(config.hinted_handoff, "hinted_handoff", [&config](Fields& hints) {
     hints.field("sloppy_quorum", config.sloppy_quorum,
                 "Nodes that store hints count toward read and write quorums. R + W > N then no "

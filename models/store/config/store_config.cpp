@@ -20,6 +20,7 @@ void apply_product_behavior(const ProductBehavior& product, ReplicationConfig& c
     config.leader.election_timeout_min = timeout->least;
     config.leader.election_timeout_max = timeout->most;
   }
+  config.leader.return_leaders_every = product.return_leaders_every;
   config.leader.has_product_detector |= product.failure_detection.has_value();
   config.leader.min_sync_backups =
       std::max(config.leader.min_sync_backups, product.min_sync_backups);
@@ -27,7 +28,11 @@ void apply_product_behavior(const ProductBehavior& product, ReplicationConfig& c
 
 void apply_product_behavior(const ProductBehavior& product, RebalanceConfig& config) {
   config.serial_joins = product.has_serial_joins;
+  config.serial_leaves = product.has_serial_leaves;
   config.throttle_new_writes = product.throttles_new_writes;
+  config.throttles_receivers_by_default = product.throttles_receivers;
+  config.has_own_throttle |= product.is_unthrottled;
+  if (product.is_unthrottled) config.throttle = RebalanceConfig::kUnlimited;
 }
 
 /// The behavior of the product that printed the shard list; null if it has no preset.
@@ -219,6 +224,12 @@ std::unique_ptr<Placement> StoreConfig::build_placement(const PlacementInput& in
   }
   if (!replication.uses_copysets()) return placement_->build(input);
   return place_in_copysets(*placement_, input, replication.scatter_width);
+}
+
+KeyHash StoreConfig::key_hash() const {
+  if (listed_ != nullptr && listed_->product == ListedBy::redis)
+    return {placement::slots.hash_name, placement::slots.hash_of_name};
+  return key_hash_of(placement_strategy(), *placement_);
 }
 
 InitialTable StoreConfig::initial_table(const ClusterConfig& cluster, double bytes) const {

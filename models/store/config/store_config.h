@@ -52,7 +52,15 @@ struct LeaderConfig {
   bool full_coverage{};  ///< whether all requests fail while any partition has no leader
   /// Whether promotions and requests need a majority of the cluster's primaries.
   bool majority_of_primaries{};
+  bool keeps_restarted_leader{};
+  Duration restart_delay{};
+  double hold_down{};  ///< in multiples of /cluster/failure_detection
+  bool merges_reads{};
 
+  Duration hold_down_time(const ClusterConfig& cluster) const {
+    const double time_ns = hold_down * static_cast<double>(cluster.failure_detection.count());
+    return Duration{full_coverage ? round_capped(time_ns, Durations::kLongest.count()) : 0};
+  }
   /// Whether the loss of some leaders fails the requests to all others.
   bool may_stop_whole_cluster() const { return full_coverage || majority_of_primaries; }
 };
@@ -184,10 +192,11 @@ class StoreConfig {
   /// The sizes from which a placement derives its first partitions. The request sample is empty.
   InitialTable initial_table(const ClusterConfig& cluster, double bytes) const;
   const PlacementStrategy& placement_strategy() const { return *placements_[strategy_]; }
-  KeyHash key_hash() const { return key_hash_of(placement_strategy(), *placement_); }
+  KeyHash key_hash() const;
   /// Whether the placement's setting `hash` replaces the strategy's own function.
   bool has_chosen_key_hash() const {
-    return key_hash().of_name != placement_strategy().hash_of_name;
+    return key_hash_of(placement_strategy(), *placement_).of_name !=
+           placement_strategy().hash_of_name;
   }
   KeySchemeConfig key_scheme{};
   ReplicationConfig replication{};

@@ -103,7 +103,8 @@ std::vector<std::string> StoreConfig::validation_errors(const ClusterConfig& clu
                       text_of(*after), text_of(cluster.failure_detection)));
     }
   }
-  if (replication.repair.hinted_handoff && cluster.nodes <= replication.replicas) {
+  if (replication.repair.hinted_handoff && replication.repair.sloppy_quorum &&
+      cluster.nodes <= replication.replicas) {
     problems.push_back(fmt::format(
         "/store/replication/hinted_handoff: {} nodes are all replicas of every key, and none is "
         "left to keep hints (/cluster/nodes); at least {}",

@@ -90,6 +90,23 @@ NodeTransfers transfers_of_join(std::span<const PlannedStream> streams, const Mo
   return transfers;
 }
 
+/// The transfers of one of the serial leaves. The node has got its share of the data of the earlier
+/// ones. Streams of nodes that stay are divided evenly among the leaves.
+NodeTransfers transfers_of_leave(std::span<const PlannedStream> streams, const MoveRules& rules,
+                                 const std::set<NodeId>& leaving, std::size_t index) {
+  const auto nodes = static_cast<double>(rules.members_before);
+  const double grown = nodes / (nodes - static_cast<double>(index));
+  NodeTransfers transfers;
+  for (const PlannedStream& stream : streams) {
+    const double factor = stream.sender == rules.serial_leaves[index] ? grown
+                          : leaving.contains(stream.sender)
+                              ? 0
+                              : grown / static_cast<double>(leaving.size());
+    if (factor > 0) add_stream(transfers, stream, factor, factor);
+  }
+  return transfers;
+}
+
 /// B bytes at the rate R, of which new writes take wB, need B / (R - wB) = T / (1 - wT).
 double with_new_writes(double time_s, double write_share_per_s) {
   const double taken = write_share_per_s * time_s;
@@ -124,13 +141,15 @@ MovePace estimate_pace(const PlannedStreams& planned, double simulated_s, const 
   const auto time_s_of = [&](const LimitedTime& part) {
     return simulated_s * part.seconds / at_once.seconds;
   };
-  if (rules.serial_joins.size() > 1) {
-    pace.serial_joins = static_cast<std::uint32_t>(rules.serial_joins.size());
+  const bool joins = !rules.serial_joins.empty();
+  if (const auto serial = joins ? rules.serial_joins : rules.serial_leaves; serial.size() > 1) {
+    pace.serial_nodes = static_cast<std::uint32_t>(serial.size());
     pace.time_s = 0;
     slowest = {};
-    const std::set<NodeId> joining{rules.serial_joins.begin(), rules.serial_joins.end()};
-    for (std::size_t i = 0; i < rules.serial_joins.size(); ++i) {
-      const LimitedTime own = slowest_limit(transfers_of_join(planned.streams, rules, joining, i),
+    const std::set<NodeId> changing{serial.begin(), serial.end()};
+    const auto transfers_of_turn = joins ? transfers_of_join : transfers_of_leave;
+    for (std::size_t i = 0; i < serial.size(); ++i) {
+      const LimitedTime own = slowest_limit(transfers_of_turn(planned.streams, rules, changing, i),
                                             planned.max_senders, nodes);
       *pace.time_s += with_new_writes(time_s_of(own), rules.write_share_per_s);
       if (own.seconds > slowest.seconds) slowest = own;

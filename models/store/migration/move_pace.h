@@ -29,7 +29,8 @@ struct PlannedStreams {
 };
 
 struct MoveRules {
-  std::span<const NodeId> serial_joins{};  ///< nodes that join one at a time, in this order
+  std::span<const NodeId> serial_joins{};   ///< nodes that join one at a time, in this order
+  std::span<const NodeId> serial_leaves{};  ///< the same for nodes that leave
   std::size_t members_before{};
   /// The share of the stored data that is written per second, if the move must carry new writes.
   double write_share_per_s{};

@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include "models/rebalancing/leader_transfers.h"
 #include "models/rebalancing/repair.h"
 
 namespace shardsim {
@@ -41,10 +42,11 @@ std::vector<std::optional<PlannedEpoch>> PlanningRound::rebalance(bool no_migrat
                       : config.by == BalanceBy::storage ? "imbalance of storage"
                                                         : "imbalance of load";
   distribute_moves(std::move(moves), false);
+  if (balance_leaders()) cause = "imbalance of load";
 
   for (std::size_t i = 0; i < tables_.size(); ++i) {
     const TablePlan& t = tables_[i];
-    if (t.moves.empty() && t.after.splits + t.after.merges == 0) continue;
+    if (t.moves.empty() && t.after.splits + t.after.merges == 0 && !t.has_new_leaders) continue;
     Membership members = t.balancer->table_.now.membership;
     ++members.epoch;
     PlannedEpoch& next = epochs[i].emplace(
@@ -85,6 +87,24 @@ std::vector<PlannedEpoch> PlanningRound::change_membership(const Membership& nex
     for (MoveReason& reason : planned.log.reasons) reason.repeated = false;
   }
   return epochs;
+}
+
+bool PlanningRound::balance_leaders() {
+  const TableView& first = first_.table_;
+  if (first_.config_.by != BalanceBy::load || first.config.replication.is_leaderless() ||
+      first_.plugin_ != nullptr)
+    return false;
+  std::vector<PlannedPartition> partitions = list_partitions();
+  if (transfer_leaders(partitions, first_.build_node_list_for_planner(first.now.membership),
+                       first_.config_.threshold) == 0)
+    return false;
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    TablePlan& table = tables_[origins_[i].table];
+    ReplicaSet& replicas = table.after.partitions[origins_[i].row].piece.located.replicas;
+    table.has_new_leaders |=
+        std::exchange(replicas, partitions[i].replicas) != partitions[i].replicas;
+  }
+  return true;
 }
 
 std::vector<PlannedPartition> PlanningRound::list_partitions() {

@@ -41,6 +41,7 @@ class PlanningRound {
     std::vector<MeasuredPartition> before{};
     ResizeResult after{};
     std::vector<PlannedMove> moves{};  ///< with the table's own partition IDs
+    bool has_new_leaders{};
   };
   /// The source of an entry in the planner's list.
   struct Origin {
@@ -48,6 +49,8 @@ class PlanningRound {
     std::size_t row{};  ///< index in TablePlan::after
   };
 
+  /// Applies transfer_leaders() where a built-in planner balances load. Returns whether any moved.
+  bool balance_leaders();
   /// Lists the partitions of TablePlan::after, and fills origins_.
   std::vector<PlannedPartition> list_partitions();
   /// By table: the mean CPU time of its requests, relative to that of all requests.

@@ -14,7 +14,8 @@
 namespace shardsim {
 
 /// Hinted handoff (Dynamo, SOSP 2007, section 4.6). A write for a replica that is marked down goes
-/// to a fallback node, which stores it as a hint and delivers it when the replica recovers.
+/// to a fallback node, which stores it as a hint and delivers it when the replica recovers. Without
+/// sloppy quorums, that is the write's coordinator, as in Cassandra.
 ///
 /// The key's hash orders the fallback candidates; replicas of the key and nodes marked down are
 /// skipped. So no extended preference list is needed, coordinators with the same failure view
@@ -56,6 +57,14 @@ class HintedHandoff final : public ReplicaWork {
   template <class Observer>
   bool find_fallback(Observer observer, const Key& key, const ReplicaSet& replicas,
                      std::size_t down_replica_index, NodeId& fallback_node) const;
+
+  /// Finds the node that stores the hint for that replica. Returns false if there is none.
+  bool find_holder(NodeId coordinator, const Key& key, const ReplicaSet& replicas,
+                   std::size_t down_replica_index, NodeId& holder) const {
+    holder = coordinator;
+    return (!sloppy_ && !is_router(coordinator)) ||
+           find_fallback(coordinator, key, replicas, down_replica_index, holder);
+  }
 
   /// Sends a write for `target` to the fallback node request.to, which stores the hint and
   /// acknowledges to `quorum`.

@@ -56,7 +56,10 @@ bool LeaderBased::covers_all_partitions() {
   bool has_all_leaders = true;
   for (const Located& group : leadership_.group_locations()) {
     NodeId leader;
-    if (leadership_.find_leader(group, leader) || cluster_.is_believed_up(leader)) continue;
+    if (leadership_.find_leader(group, leader) || cluster_[leader].is_up() ||
+        simulation_.now() <
+            cluster_.failure_detector().time_when_marked_down(leader, cluster_.down_since(leader)))
+      continue;
     const std::uint32_t index = leadership_.find_or_add_replica_group(group);
     has_all_leaders = has_all_leaders && leadership_.can_hand_over(leadership_[index]);
     leadership_.begin_election(index);
@@ -210,11 +213,31 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       reply.parts.lock += lock.acquisition_delay();
     }
     cluster_.count_request(here, coordinated.context().origin);
+    const bool merges = !is_write && config_.leader.merges_reads;
+    if (MergedReads::Read* same = merges ? merged_reads_.find(route.key, here) : nullptr) {
+      since = simulation_.now();
+      const std::uint32_t incarnation = cluster_[here].incarnation();
+      co_await same->waiters.wait();
+      if (cluster_[here].incarnation() != incarnation || !cluster_[here].is_up())
+        co_return quorum_failure_reply(Joined::abandoned);
+      cluster_[here].record_wait(coordinated.context().waits, WaitCause::cpu, since,
+                                 simulation_.now());
+      reply.parts.queue += simulation_.now() - since;
+      leadership_.refresh_replica_groups_for_epoch();
+      where = locate_replica_group(route);
+      if (!same->is_served || !leadership_.find_leader(where, leader) || leader != here) continue;
+      reply.version = readable_version(where, route.key, here, simulation_.now()).value;
+      reply.failure = Failure::none;
+      break;
+    }
+    MergedReads::Read shared;
+    if (merges) merged_reads_.begin(route.key, here, shared);
     Node::Job job = cluster_[here].serve(
         is_write ? draw_write_time(request) : draw_read_time(request), &coordinated.context());
     pin_to_owning_core(job, here, route.key);
     if (!is_write) add_read_io(job, request, route.key);
     co_await job;
+    if (merges) merged_reads_.end(route.key, shared, job.served());
     if (job.sends_no_reply()) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.queue += job.queue_time();
     if (!job.served()) {

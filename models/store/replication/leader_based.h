@@ -5,6 +5,7 @@
 
 #include "models/store/replication/catch_up_time.h"
 #include "models/store/replication/leadership.h"
+#include "models/store/replication/merged_reads.h"
 #include "models/store/replication/replication.h"
 
 namespace shardsim {
@@ -40,8 +41,10 @@ class LeaderBased final : public Replication {
                                        const Key& key, ReadTargets& targets) override;
   Version version_read_at(const Key& key, NodeId node) override;
   Task<bool> await_leader(CoordinatedRequest coordinated, Located location) override;
-  /// Starts the elections that are due. The answer may be one heartbeat old.
-  bool covers_all_partitions() override;
+  bool accepts_requests(const Route& route) override {
+    return !leadership_.sees_another_leader_held_down(locate_replica_group(route)) &&
+           (cluster_.all_nodes_reachable() || covers_all_partitions());
+  }
   void disk_lost(NodeId node) override;
 
   void report(SystemReport& report) const override;
@@ -61,6 +64,9 @@ class LeaderBased final : public Replication {
   Located locate_replica_group(const Route& route) const;
   NodeId row_lock_node(const Key& key) override;
   void enter_current_epoch() override { leadership_.refresh_replica_groups_for_epoch(); }
+
+  /// Starts the elections that are due. The answer may be one heartbeat old.
+  bool covers_all_partitions();
 
   // Request handling.
   Task<Reply> serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size,
@@ -141,6 +147,7 @@ class LeaderBased final : public Replication {
   RandomStream route_;
   RandomStream transfer_random_;
   Leadership leadership_;
+  MergedReads merged_reads_;
   /// For each node, the replication groups in which it lacks log entries.
   std::vector<std::vector<std::uint32_t>> lagging_groups_;
   std::vector<Time> catching_up_since_;  ///< by node: the start of its catch_up_loop(), or kNever

@@ -58,7 +58,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
       }
     } else if (m != g.leader) {
       mark_replica_lagging(ref.group, node);
-      if (cluster_.is_stopping(node)) remove_from_in_sync_set(g, node);
+      remove_from_in_sync_set(g, node);
     } else if (find_new_owner(request.record, leader, new_owner)) {
       LogEntry& entry = g.log[g.log.end() - 1];
       entry.owed = static_cast<MemberMask>(1u << m);

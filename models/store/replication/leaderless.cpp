@@ -375,7 +375,7 @@ Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version ver
   const Key key = shards_.versions().key(request.record);
   const ReplicaSet replicas = shards_.route(key).replicas;
   if (!replicas.contains(target) || !handoff_.should_store_hint(target)) co_return;
-  if (!handoff_.find_fallback(request.from, key, replicas, 0, request.to)) co_return;
+  if (!handoff_.find_holder(request.from, key, replicas, 0, request.to)) co_return;
   request.context = {.origin = request.context.origin};  // the client's deadline has passed
   handoff_.write_to_fallback(request, target, version, {});
 }
@@ -384,8 +384,8 @@ void Leaderless::send_hint(ReplicaRequest request, const Route& route,
                            std::size_t down_replica_index, Version version,
                            Join<Reply>* sloppy_quorum) {
   const NodeId target = request.to;
-  if (!handoff_.find_fallback(request.from, route.key, route.replicas, down_replica_index,
-                              request.to))
+  if (!handoff_.find_holder(request.from, route.key, route.replicas, down_replica_index,
+                            request.to))
     return;
   handoff_.write_to_fallback(
       request, target, version,

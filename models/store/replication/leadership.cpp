@@ -20,6 +20,10 @@ Leadership::Leadership(Shards& shards, std::uint64_t seed,
     counters_ = {};
     measured_from_ = cluster_.simulation().now();
   });
+  cluster_.on_liveness_change([this](NodeId node) {
+    if (!hopeless_groups_.empty() && !cluster_.condition(node).is_unresponsive())
+      retry_elections_after_return(node);
+  });
 }
 
 std::size_t Leadership::GroupHash::operator()(const GroupId& id) const {
@@ -136,7 +140,11 @@ Time Leadership::leadership_confirmation_time(std::uint32_t replica_group) {
 
 bool Leadership::begin_election(std::uint32_t replica_group) {
   ReplicaGroup& g = *groups_[replica_group];
-  if (g.electing) return true;
+  const auto is_worth_waiting = [&] {
+    const Time resumes = time_when_leader_resumes(g);
+    return resumes == kNever || resumes <= simulation().now();
+  };
+  if (g.electing) return is_worth_waiting();
   const Node& leader = cluster_[g.members[g.leader]];
   const bool cut_off = leader.is_up() && leader.incarnation() == g.life;
   const bool is_planned = g.lost_at == kNever && can_hand_over(g);
@@ -152,14 +160,20 @@ bool Leadership::begin_election(std::uint32_t replica_group) {
     hand_over(replica_group);
     return true;
   }
-  if (!can_elect_leader(g)) {
+  if (time_when_leader_resumes(g) == kNever && !can_elect_leader(g)) {
     if (cut_off) g.lost_at = kNever;  // the leader may resume when the partition heals
-    g.hopeless_at = simulation().now();
+    mark_hopeless(replica_group);
     return false;
   }
   g.electing = true;
   run_election(replica_group);
-  return true;
+  return is_worth_waiting();
+}
+
+void Leadership::mark_hopeless(std::uint32_t replica_group) {
+  ReplicaGroup& g = *groups_[replica_group];
+  g.hopeless_at = simulation().now();
+  if (!std::exchange(g.is_hopeless, true)) hopeless_groups_.push_back(replica_group);
 }
 
 Process Leadership::run_election(std::uint32_t replica_group) {
@@ -170,24 +184,29 @@ Process Leadership::run_election(std::uint32_t replica_group) {
   co_await simulation().delay(Duration{0});
   if (config_.leader.failover == Failover::failure_detection && generation == generation_) {
     const ReplicaGroup& g = *groups_[replica_group];
-    const Node& leader = cluster_[g.members[g.leader]];
-    const Time marked_down =
-        cluster_.failure_detector().time_when_marked_down(leader.id(), g.lost_at);
+    const Time marked_down = leader_marked_down_at(g);
     // A leader that restarts before it is marked down has lost its state, and says so.
-    while (simulation().now() < marked_down && !has_active_leader(g) &&
-           !(leader.is_up() && leader.incarnation() != g.life)) {
+    while (simulation().now() < marked_down && !has_active_leader(g) && !has_leader_restarted(g)) {
       co_await simulation().until(
           std::min(marked_down, simulation().now() + config_.leader.heartbeat));
       if (generation != generation_) co_return;
     }
-    election = initial_election_state(g, std::min(marked_down, simulation().now()));
+    const Time noticed =
+        has_leader_restarted(g) ? cluster_.up_since(g.members[g.leader]) : simulation().now();
+    election = initial_election_state(g, std::min(marked_down, noticed));
   }
   for (;;) {
     if (generation != generation_) co_return;
     ReplicaGroup& g = *groups_[replica_group];
     if (has_active_leader(g)) break;  // the leader was only unreachable; no election needed
+    if (const Time resumes = time_when_leader_resumes(g); resumes <= simulation().now()) {
+      co_return become_leader(replica_group, g.leader, g.term + 1, resumes);
+    } else if (resumes != kNever) {
+      co_await simulation().until(resumes);
+      continue;
+    }
     if (!can_elect_leader(g)) {
-      g.hopeless_at = simulation().now();
+      mark_hopeless(replica_group);
       break;
     }
     std::size_t candidate = kMaxReplicas;
@@ -213,7 +232,8 @@ Process Leadership::run_election(std::uint32_t replica_group) {
     co_return;
   }
   groups_[replica_group]->electing = false;
-  if (has_active_leader(*groups_[replica_group])) groups_[replica_group]->lost_at = kNever;
+  if (has_active_leader(*groups_[replica_group]))
+    end_loss_of_returned_leader(*groups_[replica_group]);
   resume_waiters(replica_group);
 }
 
@@ -324,11 +344,11 @@ Duration Leadership::election_timeout(const ReplicaGroup& group, std::size_t mem
 void Leadership::become_leader(std::uint32_t replica_group, std::size_t member, std::uint32_t term,
                                Time elected_at) {
   ReplicaGroup& g = *groups_[replica_group];
+  if (member != g.leader || time_when_leader_resumes(g) == kNever) ++counters_.elections;
   truncate_log_to(g, member);
   // A transfer of leadership ends no loss.
   if (RunHistory* history = simulation().history(); history != nullptr && g.lost_at != kNever)
     history->activity_ended(Activity::without_leader, ActivitySubject{&g}.id, elected_at, 1);
-  ++counters_.elections;
   add_leaderless_time(g.lost_at, elected_at, counters_);
   g.leader = static_cast<std::uint8_t>(member);
   g.life = cluster_[g.members[member]].incarnation();
@@ -425,6 +445,7 @@ void Leadership::begin_epoch() {
   }
   for (const auto& g : groups_) first_term_ = std::max(first_term_, g->term + 1);
   index_.clear();
+  hopeless_groups_.clear();
   move_logs_to_new_replica_groups(std::exchange(groups_, {}));
 }
 

@@ -38,6 +38,7 @@ struct ReplicaGroup {
   MemberMask out{};       ///< bitmask of members removed from the primary's in-sync set
   MemberMask empty{};     ///< bitmask of members that lost their disk and have not caught up
   bool electing{};
+  bool is_hopeless{};    ///< whether it waits for the return of a node
   Time lost_at{kNever};  ///< when the group lost its leader; kNever while it has one
   /// Last time that no member could win an election; initially the start of the run.
   Time hopeless_at{};
@@ -67,7 +68,8 @@ struct ReplicaGroup {
 /// Elections are lazy too: one runs when a request or pending write finds no leader. Its timeouts
 /// count from the leader's loss, or from its detection (see Failover), so it may finish
 /// immediately. Votes take the topology's latency. During a network partition, only members that
-/// the candidate can reach vote, and a leader without a majority steps down.
+/// the candidate can reach vote, and a leader without a majority steps down. The only member of a
+/// group needs no election after its restart, and neither may a primary that returns in time.
 class Leadership {
  public:
   /// Calls `on_new_leader(group)` when a group has a new leader, and for every group at the start
@@ -125,7 +127,8 @@ class Leadership {
     bool await_resume() const noexcept { return possible; }
   };
   Elected await_election(std::uint32_t replica_group) { return {*this, replica_group}; }
-  /// Starts an election in a group without a leader; false if no member could win.
+  /// Starts an election in a group without a leader; false if no member could win, or if the
+  /// restarted leader still refuses requests.
   bool begin_election(std::uint32_t replica_group);
 
   /// Whether the last leader takes no new requests, but still finishes those that it has.
@@ -144,6 +147,9 @@ class Leadership {
   enum class Liveness : std::uint8_t { actual, believed };
   /// Whether over half of the nodes that lead a group, or were the last to, are up. O(groups).
   bool has_majority_of_primaries(Liveness liveness);
+
+  /// Whether the location's leader refuses requests because of LeaderConfig::hold_down.
+  bool sees_another_leader_held_down(const Located& location) const;
 
   /// The number of replication groups whose state has been created.
   std::uint32_t replica_group_count() const { return static_cast<std::uint32_t>(groups_.size()); }
@@ -207,6 +213,17 @@ class Leadership {
   /// Makes a successor the leader once it has the entries in flight, or else runs an election.
   Process hand_over(std::uint32_t replica_group);
 
+  bool has_leader_restarted(const ReplicaGroup& group) const;
+  Time leader_marked_down_at(const ReplicaGroup& group) const;
+  /// When a restarted leader serves again without an election; kNever if it does not.
+  Time time_when_leader_resumes(const ReplicaGroup& group) const;
+  /// Counts the time without a leader, which was only paused or unreachable.
+  void end_loss_of_returned_leader(ReplicaGroup& group);
+  void mark_hopeless(std::uint32_t replica_group);
+  /// Hopeless groups must not wait for their next request, which may be much later.
+  Process retry_elections_after_return(NodeId node);
+  void hold_down(const ReplicaGroup& group);
+
   ReplicaGroup& add_replica_group(const GroupId& id);
   void begin_epoch();
   void move_logs_to_new_replica_groups(
@@ -254,6 +271,9 @@ class Leadership {
   std::vector<bool> is_counted_;  ///< by node; scratch buffer
   Time vote_valid_until_{};
   bool primaries_can_vote_{};
+  std::vector<std::uint32_t> hopeless_groups_;
+  std::vector<Time> held_down_until_;  ///< by node
+  Time end_of_hold_downs_{};
 };
 
 }  // namespace shardsim

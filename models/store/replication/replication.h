@@ -58,7 +58,7 @@ class Replication : public ReplicaWork {
   NodeId leader_of(const Key& key) { return row_lock_node(key); }
 
   /// False while lost leaders stop the whole cluster; see LeaderConfig::may_stop_whole_cluster().
-  virtual bool covers_all_partitions() { return true; }
+  virtual bool accepts_requests(const Route& /*route*/) { return true; }
 
   /// Called when a node has lost its disk, including its hints.
   virtual void disk_lost(NodeId node) { static_cast<void>(node); }

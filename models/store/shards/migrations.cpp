@@ -162,7 +162,8 @@ Migrations::Plan Migrations::plan_membership_change(const MemberChange& change) 
               : !change.leaving.empty() ? MoveKind::leave
               : !change.joined.empty()  ? MoveKind::join
                                         : MoveKind::other,
-      .joined = change.joined};
+      .joined = change.joined,
+      .leaving = change.leaving};
   if (!plan.keeps_data_in_place && tables_.front()->balancer().has_planner()) {
     std::ranges::move(PlanningRound{balancers()}.change_membership(next), plan.epochs.begin());
     plan.may_drop_moves =
@@ -200,7 +201,8 @@ Process Migrations::migrate(Plan plan) {
                     .queued = plan.queued,
                     .is_join_or_leave = plan.is_join_or_leave,
                     .kind = plan.kind,
-                    .joined = plan.joined});
+                    .joined = plan.joined,
+                    .leaving = plan.leaving});
     for (std::size_t i = 0; i < tables_.size(); ++i) {
       std::optional<PlannedEpoch>& epoch = plan.epochs[i];
       if (!epoch) continue;
@@ -404,6 +406,8 @@ MovePace Migrations::pace_of(const LoggedOperation& operation, double remaining_
   MoveRules rules{.members_before = operation.members_before};
   if (config.serial_joins && operation.kind == MoveKind::join)
     rules.serial_joins = operation.joined;
+  if (config.serial_leaves && operation.kind == MoveKind::leave)
+    rules.serial_leaves = operation.leaving;
   if (config.throttle_new_writes) rules.write_share_per_s = write_share_per_s(operation, elapsed);
   return estimate_pace(operation.senders->planned(), seconds(elapsed) + remaining_s, rules,
                        *streams_);

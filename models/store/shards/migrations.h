@@ -68,6 +68,7 @@ class Migrations {
     bool is_join_or_leave{};
     MoveKind kind{};
     std::vector<NodeId> joined{};
+    std::vector<NodeId> leaving{};
   };
   /// A table's part of an operation: an entry of a rebalancer's log.
   struct LoggedPart {
@@ -85,6 +86,7 @@ class Migrations {
     std::shared_ptr<ChunkSenders> senders{};  ///< null once the operation has ended
     ThrottledTime throttled{};
     std::vector<NodeId> joined{};
+    std::vector<NodeId> leaving{};
     std::size_t members_before{};
     std::vector<Bytes> written_before{};  ///< by table
     MovePace pace{};                      ///< set when the operation ends

@@ -53,6 +53,7 @@ struct TableSetup {
   std::string name{};
   /// Moves this table's data together with that of other tables; if null, the table moves alone.
   std::shared_ptr<Migrations> migrations{};
+  Bytes value_size{};  ///< the part of `record_size` that clients have written
 };
 
 /// The data distribution of a table: its current placement epoch and the record versions on each

@@ -37,9 +37,9 @@ std::optional<double> key_count_for_bytes(double bytes, const ReadScenario& read
   if (size == values.end()) return {};
   const Parsed<Sizes> sizes = parse_sizes(parse_json(size->value, size->pointer));
   if (!sizes.value) return {};
-  const auto overhead =
-      static_cast<double>(read.scenario.cluster.node.storage.record_overhead.count);
-  return std::max(1.0, bytes / (std::max(1.0, std::round(sizes.value->bytes().mean())) + overhead));
+  const Bytes value{std::llround(std::clamp(sizes.value->bytes().mean(), 1.0, 1e15))};
+  const Bytes record = read.scenario.cluster.node.storage.stored_size_of(value);
+  return std::max(1.0, bytes / static_cast<double>(record.count));
 }
 
 }  // namespace

@@ -9,7 +9,6 @@
 
 #include "sim/cluster/access_paths.h"
 #include "sim/cluster/read_guarantees.h"
-#include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/config/text.h"
@@ -189,7 +188,6 @@ bool ProblemFit::has_fixed_time_to_adapt(const Point& point, const Scenario& sce
 void ProblemFit::allow_for_failover(Point& point, ReadScenario& read) {
   const Scenario& scenario = read.scenario;
   if (!scenario.challenge.on || !begins_with_failover(scenario)) return;
-  note_faster_detection(point, scenario);
   const Duration needed = time_to_recover(scenario);
   if (needed <= scenario.challenge.adapt) return;
   if (has_fixed_time_to_adapt(point, scenario)) {
@@ -207,24 +205,6 @@ void ProblemFit::place_window_of(Point& point, ReadScenario& read) {
   if (config_.resolved) return;
   for (const std::string& line : place_window(point.config, read, config_))
     append_unique(config_.notes.lines, line);
-}
-
-void ProblemFit::note_faster_detection(const Point& point, const Scenario& scenario) {
-  if (scenario.cluster.product->is_generic()) return;
-  JsonValue unset = point.config;
-  const auto given = take_setting_from_config(unset, "/cluster/failure_detection");
-  if (!given || is_from_option(*given)) return;
-  const ReadScenario usual =
-      read_scenario(unset, config_.file, config_.folder, *config_.registries);
-  if (!usual.report.errors.empty()) return;
-  const Duration own = failure_detection_delay(scenario.cluster);
-  const Duration of_product = failure_detection_delay(usual.scenario.cluster);
-  if (of_product <= own || of_product == ClusterConfig{}.failure_detection) return;
-  append_unique(
-      config_.notes.lines,
-      fmt::format("Optimistic: cluster.failure_detection is {}, but {} takes {} by default",
-                  text_of(own), scenario.cluster.product->name,
-                  readable_us(microseconds(of_product))));
 }
 
 bool ProblemFit::admit_challenge(const Point& point, const Scenario& scenario) {

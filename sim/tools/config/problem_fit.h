@@ -40,7 +40,6 @@ class ProblemFit {
 
  private:
   bool has_fixed_time_to_adapt(const Point& point, const Scenario& scenario) const;
-  void note_faster_detection(const Point& point, const Scenario& scenario);
 
   ConfigFile& config_;
   const std::vector<NamedChallenge>& challenges_;

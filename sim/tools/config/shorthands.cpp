@@ -158,9 +158,10 @@ class ReplicaShorthandExpander {
     const Parsed<Sizes> sizes = parse_sizes(point_.resolved("/workload/value_size"));
     if (!sizes.value) return;  // the workload has no value size, which the reader reports
     const double mean = std::clamp(std::round(sizes.value->bytes().mean()), 1.0, 1e15);
-    const auto overhead =
-        static_cast<double>(point_.scenario().cluster.node.storage.record_overhead.count);
-    const double per_key = (mean + overhead) * static_cast<double>(replicas_of_data_size_);
+    const Bytes record =
+        point_.scenario().cluster.node.storage.stored_size_of(Bytes{std::llround(mean)});
+    const double per_key =
+        static_cast<double>(record.count) * static_cast<double>(replicas_of_data_size_);
     const double keys = static_cast<double>(size.value->count) / per_key;
     if (keys < 1) {
       return point_.add_error(kDataSizeSetting,

@@ -39,23 +39,18 @@ bool has_assumed_part(const JsonValue& value) {
          std::ranges::any_of(value.members, has_assumed_part, &SweepValues::value_type::second);
 }
 
-/// A problem keeps its cluster, replication factor and failure detection under any product.
-void append_facts_of_product(const JsonValue& config, const DatabaseProduct& product,
+/// A problem keeps its cluster and replication factor under any product.
+void append_facts_of_product(const DatabaseProduct& product,
                              std::vector<SuppliedSetting>& supplied) {
-  const JsonValue* throttle = value_at(config, kThrottleSetting);
-  const bool has_stated_throttle = throttle != nullptr && !yields_to_suppliers(*throttle);
-  const auto has_fact = [&](std::string_view setting) {
-    return std::ranges::contains(product.facts, setting, &ProductFact::setting);
-  };
+  if (product.is_generic()) return;
+  supplied.push_back({"/cluster/failure_detection", "/product"});
   for (const ProductFact& fact : product.facts) {
-    if (fact.setting == "/cluster/node/database" ||
-        (is_within(fact.setting, "/store/rebalance") && fact.setting != kReceiveThrottleSetting) ||
+    if (fact.setting == "/cluster/node/database" || is_within(fact.setting, "/store/rebalance") ||
         (is_within(fact.setting, "/store/replication") && !fact.setting.ends_with("/replicas")))
       supplied.push_back({std::string{fact.setting}, "/product"});
+    // A problem throttles receivers too, which only the product may decide.
+    if (fact.setting == kThrottleSetting) supplied.push_back({kReceiveThrottleSetting, "/product"});
   }
-  // A stated throttle applies to receivers too, unless the product throttles only senders.
-  if (has_fact(kReceiveThrottleSetting) ? !has_stated_throttle : has_fact(kThrottleSetting))
-    supplied.push_back({kReceiveThrottleSetting, "/product"});
 }
 
 std::vector<SuppliedSetting> settings_supplied_in(const JsonValue& config,
@@ -65,7 +60,7 @@ std::vector<SuppliedSetting> settings_supplied_in(const JsonValue& config,
   ReadScenario read = read_scenario(plain, source.file, source.folder, *source.registries);
   std::vector<SuppliedSetting> supplied = std::move(read.report.supplied);
   if (read.scenario.study() != nullptr) return supplied;
-  append_facts_of_product(config, *read.scenario.cluster.product, supplied);
+  append_facts_of_product(*read.scenario.cluster.product, supplied);
   const auto& files = read.scenario.system_part<InputFiles>();
   if (files.listed_topology() != nullptr && files.listed_data_bytes() > 0 &&
       value_at(config, kKeyCountTarget) != nullptr)

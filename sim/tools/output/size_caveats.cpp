@@ -77,6 +77,19 @@ std::string few_slots_line(const SustainedLoad& design) {
       sized.slots, format_cluster_size(even, design.nodes_per_shard));
 }
 
+/// A product's number of slots is fixed when the table is created.
+std::string more_slots_line(const SustainedLoad& design, const DatabaseProduct& product) {
+  const auto fact =
+      std::ranges::find(product.facts, "/store/placement/slots", &ProductFact::setting);
+  if (fact == product.facts.end() || fact->formula.compute != nullptr) return {};
+  const double usual = parse_json(fact->value, "fact").number();
+  const std::uint32_t shards = design.sized.nodes / design.nodes_per_shard;
+  if (shards <= usual || design.sized.slots > shards) return {};
+  return fmt::format(
+      "Slots: this size needs at least {} slots (store.placement.slots), but {} has {} by default",
+      shards, product.name, usual);
+}
+
 std::string skipped_challenges_line(const SizedCluster& sized) {
   std::vector<std::string> names;
   for (const std::string& name : sized.skipped_challenges) names.push_back('"' + name + '"');
@@ -194,6 +207,7 @@ std::vector<std::string> size_caveats(const ConfigFile& config, const SustainedL
       nodes_by_resource_line(sized),
       seeds_line(sized),
       few_slots_line(design),
+      more_slots_line(design, *cluster.product),
       skipped_challenges_line(sized),
       fullest_node_line(sized, size_units_of(config)),
       compaction_reserve_line(sized, cluster.node.storage),

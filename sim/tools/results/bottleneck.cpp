@@ -280,7 +280,7 @@ class BottleneckDiagnoser {
   Finding diagnose_throttling() const {
     if (!(m_.value_or("/metrics/capacity/throttled", 0) > 0)) {
       return {Bottleneck::throttled, "rate limit per key: requests to hot keys are throttled",
-              "Raise /store/limits/key_rate_limit, or use salting or a finer partition key."};
+              "Use salting or a finer partition key, or raise the limit (/store/limits)."};
     }
     if (2 * m_["/metrics/capacity/throttled_while_underused"] < m_["/metrics/capacity/throttled"]) {
       return {Bottleneck::throttled, "provisioned capacity: requests are throttled",

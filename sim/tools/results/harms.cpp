@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include "sim/config/readable.h"
-#include "sim/metrics/move_times.h"
 #include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
@@ -41,15 +39,8 @@ std::vector<MeasuredHarm> harms_of(const PointRuns& design, std::span<const Harm
   std::vector<MeasuredHarm> found;
   // A challenge counts a migration by its plan, and fails one that stalls.
   const bool is_challenge = !design.runs.empty() && design.runs[0]->metrics.challenge() != nullptr;
-  // A timeline estimates the rest of a move.
-  const bool has_estimated_moves = !design.runs.empty() &&
-                                   design.runs[0]->metrics.events() != nullptr &&
-                                   std::ranges::any_of(kTimedMoves, [&](const TimedMove& move) {
-                                     return std::isfinite(design.mean(move.time));
-                                   });
   for (const Harm& harm : all) {
-    if ((is_challenge || has_estimated_moves) && harm.metric == "/metrics/rebalance/unfinished")
-      continue;
+    if (is_challenge && harm.metric == "/metrics/rebalance/unfinished") continue;
     const double value = design.mean(harm.metric);
     if (value > harm.harmless &&
         (harm.implied_by == nullptr || !(design.mean(harm.implied_by) > 0)) &&

@@ -223,8 +223,8 @@ TEST(RedisCluster, BatchTakesOneCommandPerSlot) {
 // redis.conf: with cluster-require-full-coverage, nodes stop accepting queries if a slot is
 // uncovered, and resume when all are covered again.
 TEST(RedisCluster, RefusesAllRequestsWhileASlotIsUncovered) {
-  constexpr const char* kLostShard = R"({ "product": "redis_cluster", "duration": "20s",
-    "warmup": "17s", "events": [{ "at": "0s", "crash": [0, 1] }],
+  constexpr const char* kLostShard = R"({ "product": "redis_cluster", "duration": "24s",
+    "warmup": "21s", "events": [{ "at": "0s", "crash": [0, 1] }],
     "workload": { "arrivals": { "rate": 300 }, "keys": { "distribution": "uniform" } } })";
   EXPECT_EQ((Metrics{kLostShard, {}}["/requests/completed"]), 0);
   EXPECT_NEAR(
