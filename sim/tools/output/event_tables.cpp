@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <map>
 #include <optional>
 #include <ranges>
 #include <set>
@@ -140,12 +141,18 @@ std::vector<EventRow> rows_with_recoveries(const std::vector<EventRow>& rows) {
 /// A row for each design, with the errors and the worst p99 of all events.
 DataTable table_of_recoveries(std::vector<EventRow> rows) {
   const std::vector<std::string> titles = titles_of_worst_events(rows_with_recoveries(rows));
+  std::map<std::string, double> usual_p99_us;  // by design
+  for (const EventRow& row : rows) {
+    if (row.is_before) usual_p99_us[row.design] = row.event.worst_p99_us;
+  }
   std::erase_if(rows, [](const EventRow& row) { return row.is_before; });
+  const auto p99_text = [](double us) { return std::isnan(us) ? "-" : format_value(kP99, us); };
   DataTable table{{{"slowest recoveries"}}};
   if (titles.empty()) table.columns.push_back({"any event", Align::right});
   for (const std::string& title : titles) table.columns.push_back({title, Align::right});
   table.columns.push_back({"all errors", Align::right});
   table.columns.push_back({"worst p99", Align::right});
+  if (!usual_p99_us.empty()) table.columns.push_back({"before", Align::right});
   const auto is_same_design = [](const EventRow& a, const EventRow& b) {
     return a.design == b.design;
   };
@@ -166,7 +173,10 @@ DataTable table_of_recoveries(std::vector<EventRow> rows) {
       worst_p99_us = std::fmax(worst_p99_us, row.event.worst_p99_us);
     }
     cells.emplace_back(readable_count(errors));
-    cells.emplace_back(std::isnan(worst_p99_us) ? "-" : format_value(kP99, worst_p99_us));
+    cells.emplace_back(p99_text(worst_p99_us));
+    if (usual_p99_us.empty()) continue;
+    const auto usual = usual_p99_us.find(own.front().design);
+    cells.emplace_back(usual == usual_p99_us.end() ? "-" : p99_text(usual->second));
   }
   return table;
 }

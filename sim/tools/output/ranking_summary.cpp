@@ -336,9 +336,15 @@ class RankingWriter {
     const EventMetrics* worst = worst_event_of(r_.points[design]);
     if (worst == nullptr) return;
     append_unique(out_.metrics, kRecoveryTime);
-    add_line(worst->recovery_s == 0 ? "It needs no time to recover from any event"
-                                    : fmt::format("Its slowest recovery: {}, after \"{}\"",
-                                                  recovery_text(*worst), worst->name));
+    if (worst->recovery_s != 0) {
+      return add_line(fmt::format("Its slowest recovery: {}, after \"{}\"", recovery_text(*worst),
+                                  worst->name));
+    }
+    add_line("It needs no time to recover from any event" +
+             (std::isnan(worst->worst_p99_us)
+                  ? ""
+                  : fmt::format("; its worst p99 is {}, after \"{}\"",
+                                format_value(kP99, worst->worst_p99_us), worst->name)));
   }
 
   void write_winner_or_tie(const RankedGroup& group) {
