@@ -96,7 +96,8 @@ void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) 
 std::vector<Problem> StoreModel::validate(const ClusterConfig& cluster) const {
   std::vector<Problem> errors = parse_validation_errors(store_.validation_errors(cluster));
   // Nodes that join may get no slot.
-  if (cluster.nodes > cluster_nodes_ && store_.placement_strategy().name == "slots" && !cluster.product->is_unsharded)
+  if (cluster.nodes > cluster_nodes_ && store_.placement_strategy().name == "slots" &&
+      !cluster.product->is_unsharded)
     std::erase_if(errors, [](const Problem& p) { return p.setting == "/store/placement"; });
   return errors;
 }
