@@ -152,7 +152,7 @@ DataTable table_of_recoveries(std::vector<EventRow> rows) {
   for (const std::string& title : titles) table.columns.push_back({title, Align::right});
   table.columns.push_back({"all errors", Align::right});
   table.columns.push_back({"worst p99", Align::right});
-  if (!usual_p99_us.empty()) table.columns.push_back({"before", Align::right});
+  if (!usual_p99_us.empty()) table.columns.push_back({"p99 before", Align::right});
   const auto is_same_design = [](const EventRow& a, const EventRow& b) {
     return a.design == b.design;
   };
