@@ -38,8 +38,8 @@ constexpr std::int64_t page_share_of_row(std::int64_t value) {
   return kPageBytes / (kUsablePageBytes / bytes_of_row(value));
 }
 
-/// Four whole chunks fill a page, so one that gets a value's short last chunk takes only three.
-/// That chunk goes into an earlier gap only if the current page is full.
+/// A page holds four full TOAST chunks, or three beside the short last chunk of a value.
+/// The short chunk goes into a gap of an earlier page only if the current page is full.
 std::int64_t page_share_of_chunks(std::int64_t value) {
   const std::int64_t whole = value / kToastChunkBytes;
   const std::int64_t rest = value % kToastChunkBytes;

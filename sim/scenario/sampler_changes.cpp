@@ -66,7 +66,7 @@ Task<bool> Sampler::simulate_changes() {
     if (next_change_ == plan_.changes.size()) co_return false;
     const PlannedChange& change = plan_.changes[next_change_++];
     if (change.span.to >= end_) co_return false;
-    // The end of the warm-up changes only the counters.
+    // The end of the warm-up resets the metrics, and leaves the load as it is.
     const bool is_end_of_warmup = change.is_of_load && change.span.from == measured_from_ &&
                                   change.span.to == measured_from_ &&
                                   !std::exchange(has_passed_warmup, true);

@@ -90,8 +90,8 @@ NodeTransfers transfers_of_join(std::span<const PlannedStream> streams, const Mo
   return transfers;
 }
 
-/// The transfers of one of the serial leaves. The node has got its share of the data of the earlier
-/// ones. Streams of nodes that stay are divided evenly among the leaves.
+/// The transfers of one of several nodes that leave in turn. It also sends the data that it took
+/// over from earlier ones. Streams from nodes that stay are divided evenly among the turns.
 NodeTransfers transfers_of_leave(std::span<const PlannedStream> streams, const MoveRules& rules,
                                  const std::set<NodeId>& leaving, std::size_t index) {
   const auto nodes = static_cast<double>(rules.members_before);

@@ -220,7 +220,7 @@ class Leadership {
   /// Counts the time without a leader, which was only paused or unreachable.
   void end_loss_of_returned_leader(ReplicaGroup& group);
   void mark_hopeless(std::uint32_t replica_group);
-  /// Hopeless groups must not wait for their next request, which may be much later.
+  /// A group that could not elect a leader retries at once, and not at its next request.
   Process retry_elections_after_return(NodeId node);
   void hold_down(const ReplicaGroup& group);
 

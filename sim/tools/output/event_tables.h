@@ -27,7 +27,7 @@ std::string event_columns_note(std::span<const Expectation> slo);
 
 /// That this subject was overloaded from the start; see RunEvents::is_cut_short.
 std::string cut_short_note(std::string_view subject);
-/// The same for the designs that were; empty if there are none.
+/// That note for the designs whose runs ended early; empty if there are none.
 std::string cut_short_note(const Ranking& ranking, const DesignNames& names);
 
 bool is_saturated_before_events(const PointRuns& design);
