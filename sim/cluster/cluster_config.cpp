@@ -42,7 +42,6 @@ ServiceConfig::ServiceConfig(const DatabaseCosts& costs)
 ServiceConfig ServiceConfig::service_times_for_append_only_table() const {
   ServiceConfig log = *this;
   log.put = log.multi_put = append;
-  log.write_kib = Duration{0};
   log.is_append_only = true;
   return log;
 }
@@ -69,8 +68,8 @@ void ServiceConfig::describe(Fields& f) {
           "Writing each additional record of a batch. If only `put` is set, the default is capped "
           "at it.");
   f.field("append", append,
-          "Appending one record of any size to a log, such as an event of `analytics`. If only "
-          "`put` is set, it defaults to that.");
+          "Appending one record to a log, such as an event of `analytics`, excluding the per-KiB "
+          "cost. If only `put` is set, it defaults to that.");
   f.field("scan", scan, "Seeking to the start of a range in one partition.");
   if (f.sets("scan")) multi_scan = cheaper(multi_scan, scan);
   f.field("multi_scan", multi_scan,
@@ -97,10 +96,10 @@ void NodeConfig::describe(Fields& f) {
           "Relative share of the data, for placement strategies that support weights.",
           {0, 1e6, true});
   const std::size_t before = database;
-  f.choice(
-      "database", database, database_options(),
-      "Database preset: supplies the default service times for ./service. Naming one also "
-      "selects the product's contention, failover timeouts, read fan-out and record overhead.");
+  f.choice("database", database, database_options(),
+           "Database preset: supplies the default service times for ./service. Naming one also "
+           "selects the product's replication scheme, contention, failover timeouts, read fan-out "
+           "and record overhead.");
   f.supplies("database", "/cluster/node/service");
   if (f.sets("database")) {
     product = &database_presets()[database].behavior;

@@ -53,7 +53,8 @@ TEST_P(SixProblems, ShareTheirStoreClientsAndFaults) {
 
 TEST_P(SixProblems, DesignsPayForTheirCachesAndKeepTheSharedSettings) {
   const nlohmann::json problem = GetParam().json();
-  for (const nlohmann::json& design : problem.at("designs")) {
+  for (nlohmann::json design : problem.at("designs")) {
+    design.erase("description");
     const auto has = [&](const char* word) { return design.dump().contains(word); };
     EXPECT_EQ(has("front_cache") || has("coalescing"), has("caches")) << design;
     for (const char* shared : {"replica", "consistency", "rebalance", "timeout", "cluster"})

@@ -19,7 +19,7 @@ std::vector<Problem> borrowed_default_warnings(const Database& database, const S
   if (database.behavior.has_leaders && replication.is_leaderless() && replication.replicas > 1 &&
       !replication.has_own_scheme) {
     warnings.push_back({Problem::Kind::warning, "/store/replication/scheme",
-                        fmt::format("the default is leaderless quorums as in Cassandra, but {} "
+                        fmt::format("the quorum settings select leaderless replication, but {} "
                                     "sends each write to one primary",
                                     database.name),
                         name_product + "choose the scheme"});

@@ -8,6 +8,7 @@
 #include "models/placement/copysets.h"
 #include "models/placement/dedicated_replica_sets.h"
 #include "models/placement/registry.h"
+#include "sim/products/products.h"
 #include "sim/records/input_file.h"
 
 namespace shardsim {
@@ -33,6 +34,27 @@ void apply_product_behavior(const ProductBehavior& product, RebalanceConfig& con
   config.throttles_receivers_by_default = product.throttles_receivers;
   config.has_own_throttle |= product.is_unthrottled;
   if (product.is_unthrottled) config.throttle = RebalanceConfig::kUnlimited;
+}
+
+/// The scheme of a database that sends each write to one leader.
+ReplicationScheme leader_scheme_of(const Database& database) {
+  const DatabaseProduct* product = product_of_database(database.name);
+  const auto is_raft = [](const ProductFact& fact) {
+    return fact.setting == "/store/replication/scheme" && fact.value == R"("raft")";
+  };
+  return product != nullptr && std::ranges::any_of(product->facts, is_raft)
+             ? ReplicationScheme::raft
+             : ReplicationScheme::primary_backup;
+}
+
+/// Whether a config chooses leaderless replication by a setting that no other scheme has.
+bool sets_leaderless_setting(const Fields& replication) {
+  constexpr std::array kSettings{"read_quorum",        "write_quorum",   "region_failover",
+                                 "read_from",          "replica_choice", "speculative_retry",
+                                 "down_until_rebuilt", "read_repair",    "hinted_handoff",
+                                 "sloppy_quorum",      "hint_window",    "hint_throttle",
+                                 "hint_interval",      "anti_entropy",   "observe_sessions"};
+  return std::ranges::any_of(kSettings, [&](const char* name) { return replication.sets(name); });
 }
 
 /// The behavior of the product that printed the shard list; null if it has no preset.
@@ -149,6 +171,8 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
   if (cluster.node.product != named_product_) {
     named_product_ = cluster.node.product;
     if (named_product_ != nullptr) {
+      if (named_product_->has_leaders && !replication.has_own_scheme)
+        replication.scheme = leader_scheme_of(database_presets()[cluster.node.database]);
       apply_product_behavior(*named_product_, replication);
       apply_product_behavior(*named_product_, rebalance);
     }
@@ -162,6 +186,9 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
       !has_planner_plugins && std::ranges::contains(built_in_placements(), &placement_strategy());
   settings.object(
       "replication", "Replication factor, protocol and consistency.", [&](Fields& inner) {
+        if (named_product_ != nullptr && listed_ == nullptr && !replication.has_own_scheme &&
+            sets_leaderless_setting(inner))
+          replication.scheme = ReplicationScheme::leaderless;
         const ListedTopology* domains = listed_topology();
         if (domains == nullptr) return describe_replication(replication, cluster, inner);
         ClusterConfig listed_cluster = cluster;

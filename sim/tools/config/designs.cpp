@@ -29,7 +29,8 @@ class DesignExpander {
       drop_sections_already_on(design.values, config);
       const std::string at = "/designs/" + escape_pointer_segment(name);
       if (const JsonValue* after = find_swept_value(design.values, "/after")) design.after = *after;
-      replace_setting_value(design.values, "/after", {});
+      for (const char* no_setting : {"/after", "/description"})
+        replace_setting_value(design.values, no_setting, {});
       std::erase_if(design.values, [&](const auto& v) {
         if (v.first != kPointName && !is_within(v.first, "/challenge"))
           return !known.check(v.first, v.second, at, errors_);

@@ -102,7 +102,7 @@ class ReplicaShorthandExpander {
 
   void expand_consistency(const JsonValue& value) {
     const JsonValue scheme = point_.resolved("/store/replication/scheme");
-    if (scheme.text != "leaderless") {
+    if (scheme.text != "leaderless" && !has_scheme_of_database()) {
       if (!scheme.is_null() && yield_consistency_to_scheme()) return;
       return point_.add_error(kConsistencySetting, "consistency levels need leaderless replication",
                               scheme.is_null()
@@ -200,6 +200,15 @@ class ReplicaShorthandExpander {
   }
 
  private:
+  /// Whether only the named database chose the scheme, which then yields to a consistency level.
+  bool has_scheme_of_database() const {
+    return point_.find("/cluster/node/database") != nullptr &&
+           point_.find("/store/replication/scheme") == nullptr &&
+           point_.find("/store/shards") == nullptr &&
+           !point_.resolved("/store/replication/scheme").is_null() &&
+           point_.scenario().cluster.product->is_generic();
+  }
+
   bool yield_consistency_to_scheme() {
     const char* const scheme = "/store/replication/scheme";
     const char* const choice = point_.find(scheme) != nullptr ? scheme : "/product";

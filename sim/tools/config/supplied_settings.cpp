@@ -65,11 +65,16 @@ std::vector<SuppliedSetting> settings_supplied_in(const JsonValue& config,
   if (files.listed_topology() != nullptr && files.listed_data_bytes() > 0 &&
       value_at(config, kKeyCountTarget) != nullptr)
     supplied.push_back({kKeyCountTarget, "/store/shards"});
-  const JsonValue* scheme = value_at(config, "/store/replication/scheme");
-  if (files.listed_topology() != nullptr && files.lists_primaries_with_readable_backups() &&
-      scheme == nullptr && read.scenario.cluster.product->is_generic()) {
-    for (const char* of_leaderless : {kConsistencySetting, "/store/replication/replica_choice"})
+  if (value_at(config, "/store/replication/scheme") != nullptr ||
+      !read.scenario.cluster.product->is_generic())
+    return supplied;
+  const ProductBehavior* database = read.scenario.cluster.node.product;
+  for (const char* of_leaderless : {kConsistencySetting, "/store/replication/replica_choice"}) {
+    if (files.listed_topology() != nullptr && files.lists_primaries_with_readable_backups()) {
       supplied.push_back({of_leaderless, "/store/shards"});
+    } else if (database != nullptr && database->has_leaders) {
+      supplied.push_back({of_leaderless, "/cluster/node/database"});
+    }
   }
   return supplied;
 }

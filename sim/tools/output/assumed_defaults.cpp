@@ -265,6 +265,10 @@ class AssumedDefaults {
       relevance = relevance_of_sizes();
     } else if (name == "interval") {
       relevance = possible;
+    } else if (setting == "/cluster/failure_detection" &&
+               (setup_.scenario().has_node_failures() ||
+                (setup_.has_several_challenges() && setup_.challenges_have_events()))) {
+      relevance = decisive;
     }
     add(setting, std::move(assignment), relevance);
   }

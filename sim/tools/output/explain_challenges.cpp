@@ -31,22 +31,6 @@ DefaultStrength default_strength_of(const JsonValue& challenge, const JsonValue&
   return {declared.find("name")->text + "=" + text, meaning.replace(meaning.find("{}"), 2, text)};
 }
 
-/// "partition_by=device, salting": its main choices, without the settings of its mitigations.
-void add_choices_of(const JsonValue& design, std::vector<std::string>& choices) {
-  for (const auto& [name, value] : design.members) {
-    if (name == "mitigations") {
-      for (const JsonValue& one : value.elements)
-        choices.push_back(one.is_string() ? one.text : one.find("kind")->text);
-    } else if (name == "split") {
-      choices.push_back(name);
-    } else if (value.is_string() && name != "after") {
-      choices.push_back(name + "=" + value.text);
-    } else if (name != "caches") {
-      add_choices_of(value, choices);
-    }
-  }
-}
-
 /// The short names that apply to this system, after those that all systems share.
 std::string everyday_settings_of(const SystemKind& system) {
   std::vector<std::string> names{"nodes",     "cores",   "memory",  "disk",          "node_rate",
@@ -103,9 +87,8 @@ Document problem_overview(const SystemKind& system) {
   Document doc;
   doc.heading("Designs (--design)");
   for (const auto& [name, design] : problem.find("designs")->members) {
-    std::vector<std::string> choices;
-    add_choices_of(design, choices);
-    doc.value(name, choices.empty() ? "the defaults" : join_with_commas(choices));
+    const JsonValue* description = design.find("description");
+    doc.value(name, description != nullptr ? description->text : compact_json_text(design));
   }
   doc.heading("Challenges (--challenge)");
   std::vector<std::string> others;

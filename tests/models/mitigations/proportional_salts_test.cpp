@@ -257,11 +257,11 @@ TEST(AutoSalts, MeasureAKeyAgainstTheWorkOfAllTables) {
 // An append takes 3 us and a seek 150 us, so 99 appends per query allow 2 x 297 / 150 = 3.96 salts.
 // A margin is taken off, and the most that noise adds in any plan is about as large.
 TEST(AutoSalts, RareButCostlyQueriesLimitTheSaltsOfALogAndReadThemAll) {
-  const Metrics m =
-      run(kOneWhale,
-          {"system=analytics", "workload.keys.count=1", R"(workload.keys.distribution="uniform")",
-           "analytics.partitions=1000", "cluster.node.service.append=3us", "duration=2s",
-           R"(workload.mix={"event": 99, "range": 1})", by_load("salting")});
+  const Metrics m = run(
+      kOneWhale, {"system=analytics", "workload.keys.count=1",
+                  R"(workload.keys.distribution="uniform")", "analytics.partitions=1000",
+                  "cluster.node.service.append=3us", "cluster.node.service.write_kib=0s",
+                  "duration=2s", R"(workload.mix={"event": 99, "range": 1})", by_load("salting")});
   const double salts = m["/ops/range/partitions_touched"];
   EXPECT_NEAR(salts, 4, 1);
   EXPECT_NEAR(m["/analytics/partition_max_over_mean"] * salts / 1000, 1, 0.1);

@@ -134,13 +134,27 @@ TEST(ProductOfShardList, RedisListSelectsRedisClusterUnlessTheConfigNamesAProduc
   std::filesystem::remove(file);
 }
 
+TEST(NamedDatabase, BringsItsSchemeUnlessTheConfigSetsQuorums) {
+  const auto scheme = [](const char* database, std::vector<std::string> set = {}) {
+    set.push_back(std::string{"cluster.node.database="} + database);
+    return resolved("{}", "/store/replication/scheme", std::move(set));
+  };
+  EXPECT_EQ(scheme("postgresql"), R"("primary_backup")");
+  EXPECT_EQ(scheme("cockroachdb"), R"("raft")");
+  EXPECT_EQ(scheme("cassandra"), R"("leaderless")");
+  EXPECT_EQ(scheme("postgresql", {"store.replication.read_quorum=1"}), R"("leaderless")");
+  EXPECT_EQ(scheme("postgresql", {"consistency=QUORUM"}), R"("leaderless")");
+}
+
 TEST(NamedDatabase, WarnsOfDefaultsThatBelongToAnotherProduct) {
   constexpr const char* kJoin =
       R"({ "duration": "1s", "events": [{ "at": "0s", "add_nodes": 1 }] })";
   constexpr const char* kScheme = "/store/replication/scheme";
   constexpr const char* kThrottle = "/store/rebalance/throttle";
   constexpr const char* kPostgres = "cluster.node.database=postgresql";
-  EXPECT_TRUE(contains(warnings_about(kScheme, kJoin, {kPostgres}), "one primary"));
+  EXPECT_EQ(warnings_about(kScheme, kJoin, {kPostgres}), "");
+  EXPECT_TRUE(
+      contains(warnings_about(kScheme, kJoin, {kPostgres, "consistency=ONE"}), "one primary"));
   EXPECT_EQ(warnings_about(kScheme, kJoin, {kPostgres, "store.replication.scheme=leaderless"}), "");
   EXPECT_EQ(warnings_about(kScheme, kJoin, {"cluster.node.database=cassandra"}), "");
   EXPECT_TRUE(contains(warnings_about(kThrottle, kJoin, {"cluster.node.database=redis"}), "25MB"));
