@@ -273,25 +273,25 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
     sink.object("add", "Data movement when nodes join.", [&] {
       emit_data_movement_metrics(
           s.add,
-          {.moved = "the fraction of keys that move when nodes join",
-           .between_survivors = "the fraction of keys that move between old nodes"},
+          {.moved = "the fraction of the data that moves when nodes join",
+           .between_survivors = "the fraction of the data that moves between old nodes"},
           sink);
     });
     sink.object("remove", "Data movement when nodes leave.", [&] {
       emit_data_movement_metrics(
           s.remove,
-          {.moved = "the fraction of keys that move when nodes leave",
-           .exact_moved = "the fraction of keys that move when nodes leave",
+          {.moved = "the fraction of the data that moves when nodes leave",
+           .exact_moved = "the fraction of the data that moves when nodes leave",
            .moved_over_least = "moved keys relative to the minimum when nodes leave",
-           .between_survivors = "the fraction of keys that move between nodes that stay"},
+           .between_survivors = "the fraction of the data that moves between nodes that stay"},
           sink);
       emit_new_owner_metrics(s.remove.counted.inherited, sink);
     });
     sink.object("reweight", "Data movement when weights change.", [&] {
       emit_data_movement_metrics(
           s.reweight,
-          {.moved = "the fraction of keys that move when weights change",
-           .between_survivors = "the fraction of keys that move unnecessarily"},
+          {.moved = "the fraction of the data that moves when weights change",
+           .between_survivors = "the fraction of the data that moves unnecessarily"},
           sink);
     });
     sink.object(

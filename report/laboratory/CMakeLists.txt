@@ -78,5 +78,11 @@ set(results answer_template challenge_strength declared_traits demand_text desig
             shell_quoting shown_metric slo sweep_points top_settings verdicts)
 list(TRANSFORM results PREPEND sim/tools/results/)
 add_unit(tools -Oz sim/tools/config/* ${results})
-add_unit(verdict -Oz sim/tools/output/scorecard_text sim/tools/runs/refuted_warnings)
+set(ranking broken_limits harm* judged_runs ranking* scorecard_metrics statistics)
+list(TRANSFORM ranking PREPEND sim/tools/results/)
+add_unit(ranking -Oz ${ranking})
+set(words data_table design_measurements document end_state event_tables ranking_summary scorecard_screen scorecard_text
+          sweep_findings trade_offs verdict_limits)
+list(TRANSFORM words PREPEND sim/tools/output/)
+add_unit(verdict -Oz ${words} sim/tools/runs/refuted_warnings)
 add_unit(module -Oz report/laboratory/*)

@@ -1,8 +1,10 @@
 // What the page calls: the study of placements that `shardsim partition` runs, and the problems.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,12 +14,14 @@
 #include "report/laboratory/pasted_keys.h"
 #include "report/laboratory/problems.h"
 #include "sim/cluster/key_names.h"
+#include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/records/file_read.h"
 #include "sim/scenario/run.h"
+#include "sim/tools/output/salted_reads.h"
 
 [[clang::import_module("page"), clang::import_name("progress")]] void show_progress(
     double simulated_s, double duration_s, double requests, double events);
@@ -58,6 +62,33 @@ std::string metrics_of(std::string_view settings) {
   return sink.take();
 }
 
+/// See saltedReads() in report/src/laboratory_module.js.
+std::string salted_reads_of(const std::string& metrics_text, double salts) {
+  const auto metrics = nlohmann::ordered_json::parse(metrics_text);
+  auto all = nlohmann::ordered_json::array();
+  for (const auto& strategy : metrics.at("strategies")) {
+    const auto writes = strategy.at("salted_load").at("shares").get<std::vector<double>>();
+    auto hot = strategy.at("salted_load").at("hot_shares").get<std::vector<double>>();
+    hot.resize(writes.size());
+    const std::vector<double> reads = salted_read_shares(writes, hot, salts);
+    all.push_back({{"shares", reads},
+                   {"hot_shares", salted_read_shares(hot, hot, salts)},
+                   {"max_over_mean", std::ranges::max(reads) * static_cast<double>(reads.size())},
+                   {"amplification", metrics.at("reads_per_read")}});
+  }
+  return json_text(all);
+}
+
+/// The metrics of the last study, and its salts per hot key.
+struct LastStudy {
+  std::string metrics;
+  double salts{};
+};
+LastStudy& last_study() {
+  static LastStudy last;
+  return last;
+}
+
 std::string names_of_strategies() {
   JsonSink sink;
   sink.list("strategies", all_placements(), "", [&](const PlacementStrategy* s) {
@@ -92,9 +123,17 @@ extern "C" {
 
 /// Runs the study. The result ends in a zero and is valid until the next call.
 [[clang::export_name("run")]] const char* run(char* settings, std::size_t bytes) {
-  static std::string result;
-  result = shardsim::metrics_of({settings, bytes});
+  const std::string_view text{settings, bytes};
+  shardsim::last_study() = {shardsim::metrics_of(text),
+                            nlohmann::ordered_json::parse(text).value("salt", 1.0)};
   std::free(settings);
+  return shardsim::last_study().metrics.c_str();
+}
+
+/// The result ends in a zero and is valid until the next call.
+[[clang::export_name("salted_reads")]] const char* salted_reads() {
+  static std::string result;
+  result = shardsim::salted_reads_of(shardsim::last_study().metrics, shardsim::last_study().salts);
   return result.c_str();
 }
 
@@ -119,9 +158,18 @@ extern "C" {
 [[clang::export_name("run_cell")]] const char* run_cell(char* request, std::size_t bytes) {
   static std::string result;
   result = shardsim::run_cell({request, bytes}, [](const shardsim::RunProgress& p) {
-    show_progress(shardsim::seconds(p.simulated), shardsim::seconds(p.duration),
-                  static_cast<double>(p.requests), static_cast<double>(p.events));
+    const double duration_s = shardsim::seconds(p.duration);
+    show_progress(p.completed_fraction() * duration_s, duration_s, static_cast<double>(p.requests),
+                  static_cast<double>(p.events));
   });
+  std::free(request);
+  return result.c_str();
+}
+
+[[clang::export_name("compare_cells")]] const char* compare_cells(char* request,
+                                                                  std::size_t bytes) {
+  static std::string result;
+  result = shardsim::compare_cells({request, bytes});
   std::free(request);
   return result.c_str();
 }

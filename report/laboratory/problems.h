@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-// The six design problems. A cell is one design in one challenge. Arguments and results are JSON
-// texts, which report/src/laboratory_module.js describes.
+// The six design problems. A cell is one design in one challenge or one timeline. Arguments and
+// results are JSON texts, which report/src/laboratory_module.js describes.
 
 namespace shardsim {
 
@@ -25,5 +25,7 @@ std::string problems_json();
 std::string plan_cell(std::string_view request);
 std::string run_cell(std::string_view request,
                      const std::function<void(const RunProgress&)>& progress);
+/// Judges and ranks the results of run_cell(), as `shardsim run` does.
+std::string compare_cells(std::string_view request);
 
 }  // namespace shardsim

@@ -2,8 +2,8 @@
 // letters that tell which points differ.
 import { barChart } from './bar_chart.js';
 import { distinct, looksOf, marked } from './designs.js';
-import { withFlag, withPoint } from './series.js';
-import { directionOf, meaningOf, numberOf, readable, textOf, titleOf, unitOf } from './units.js';
+import { withFlag } from './series.js';
+import { directionOf, meaningOf, numberOf, textOf, titleOf, unitOf } from './units.js';
 
 function rowsOf(section, metric) {
   return section.points
@@ -19,7 +19,6 @@ function rowsOf(section, metric) {
         within: numberOf(figure.within),
         ends: [numberOf(figure.low), numberOf(figure.high)],
         letters: figure.letters,
-        alike: figure.alike,
         text: figure.value === null ? 'none' : textOf(figure),
         // Without an interval it comes from one run alone.
         runs: Number.isFinite(numberOf(figure.value)) && figure.within === null ? 1 : p.runs,
@@ -36,31 +35,6 @@ function alike(rows) {
   if (values.length === 0) return true;
   const [least, most] = [Math.min(...values), Math.max(...values)];
   return least === most || most - least < 0.02 * most;
-}
-
-/**
- * Names the points with the smallest and the largest value, for readers who can't see the bars or
- * have little time.
- */
-function noteOf(rows) {
-  const sorted = rows.filter((r) => !Number.isNaN(r.value)).sort((a, b) => a.value - b.value);
-  const [least, most] = [sorted[0], sorted.at(-1)];
-  const figure = (row) => row.text.slice(0, row.text.length - row.letters.length).trim();
-  if (least === most) return `${figure(least)}.`;
-  if (least.alike && most.value - least.value <= 0.1 * most.value) return 'No significant difference.';
-  return `Lowest ${withPoint(least.point)}: ${figure(least)}. Highest ${withPoint(most.point)}: ${figure(most)}.`;
-}
-
-/** What the title and the bars don't say: how far apart the lowest and the highest value are. */
-function spreadOf(rows) {
-  const sorted = rows.filter((r) => !Number.isNaN(r.value)).sort((a, b) => a.value - b.value);
-  const [least, most] = [sorted[0], sorted.at(-1)];
-  if (sorted.length < 2) return '';
-  if (least.alike) return noteOf(rows);
-  if (alike(rows)) return 'All values are within 2% of each other.';
-  const ratio = most.value / least.value;
-  if (!(ratio > 0 && ratio < 1000)) return noteOf(rows);
-  return `The highest value (${most.point}) is ${readable(ratio)}x the lowest (${least.point}).`;
 }
 
 /** The rows in the order of their bars, with their names: a grid by group, and otherwise the best first. */
@@ -117,7 +91,7 @@ export function comparisons(section) {
     if (!metric.always_drawn && (rows.length < 2 || (alike(rows) && !isRanked && !section.drawsAlike))) return [];
     if (rows.every((r) => Number.isNaN(r.value))) return [];
     const title = titleOf(metric);
-    const note = noteOf(rows);
+    const values = rows.map(({ point, text }) => (point === 'result' ? text : `${point}: ${text}`)).join('; ');
     const reading = rows.some((r) => r.letters)
       ? '± is a 95% confidence interval; bars that share a letter do not differ significantly.'
       : rows.some((r) => r.within > 0)
@@ -128,9 +102,9 @@ export function comparisons(section) {
         id: metric.title,
         title,
         metric: metric.pointer,
-        note: [meaningOf(metric), directionOf(metric, section), spreadOf(rows)].filter(Boolean).join(' '),
+        note: [meaningOf(metric), directionOf(metric, section)].filter(Boolean).join(' '),
         reading,
-        spoken: `${meaningOf(metric)} ${note} ${reading}`.trim(),
+        spoken: `${meaningOf(metric)} ${values}. ${reading}`.trim(),
         rows: rows.map(({ point, value, within, letters, runs }) => ({
           point,
           value,

@@ -9,7 +9,10 @@ import { themes } from './style.js';
 import { elementOf, svgText } from './svg.js';
 
 export const darkness = matchMedia('(prefers-color-scheme: dark)');
-export const theme = () => (darkness.matches ? themes.dark : themes.light);
+let isPrinting = false;
+addEventListener('beforeprint', () => (isPrinting = true));
+addEventListener('afterprint', () => (isPrinting = false));
+export const theme = () => (darkness.matches && !isPrinting ? themes.dark : themes.light);
 
 async function viewOf(figure, options) {
   const { spec } = compile(wholeSpec(figure, options));
@@ -81,8 +84,7 @@ export function figureElement(figure, section, note) {
     ),
   );
   let view;
-  const draw = async () => {
-    if (drawing.clientWidth === 0) return; // it is in a part of the page that is folded away
+  const drawChart = async () => {
     const options = { width: drawing.clientWidth, theme: theme() };
     if (figure.draw) {
       drawing.replaceChildren(elementOf(wholeDrawing(figure, options)));
@@ -99,6 +101,13 @@ export function figureElement(figure, section, note) {
     svg.firstElementChild.setAttribute('aria-hidden', 'true');
     svg.setAttribute('role', 'img');
     svg.setAttribute('aria-label', spokenFigure(figure));
+  };
+  const draw = async () => {
+    if (drawing.clientWidth === 0) return; // it is in a part of the page that is folded away
+    await drawChart().catch((error) => {
+      console.error(error);
+      drawing.replaceChildren(element('p', { className: 'failure' }, `This chart can’t be drawn: ${error.message}`));
+    });
   };
   return { made, draw, release: () => view?.finalize() };
 }

@@ -16,7 +16,7 @@ import { placements } from './placements.js';
 import { scorecardFigures } from './scorecard.js';
 import { sizingFigures } from './sizing.js';
 import { configOf, wrapped } from './style.js';
-import { equalMetrics, metricsByAnswer } from './subject.js';
+import { equalMetrics, isTimeline, metricsByAnswer } from './subject.js';
 import { strategies } from './strategies.js';
 import { drawing, mark, placed as putAt, sheet } from './svg.js';
 import { sweepFigure } from './sweep_chart.js';
@@ -28,7 +28,7 @@ import { winners } from './winners.js';
 export function figuresOf(section, withRepeats = false) {
   if (section.choosesNodes) return nodeLoads(section);
   const chosen = (section.chosen ?? []).map(sweepFigure);
-  // The record has a sentence for a metric that is equal for all designs.
+  // The record's table suffices for a metric that reads the same for all designs.
   const omitted = [...chosen.map((f) => f.metric), ...(withRepeats ? [] : equalMetrics(section).map((m) => m.pointer))];
   const others = allOf(section, withRepeats).filter((f) => !omitted.includes(f.metric));
   return [...chosen, ...sizingFigures(section), ...others.map((f) => compacted(f, section))].map((f) => ({
@@ -123,8 +123,8 @@ function allOf(whole, withRepeats) {
       .flatMap((figures) => figures(close))
       .map((f) => ({ ...f, note: `${f.note} ${close.shown}`.trim() })),
   ];
-  if (compared.length > 0 || load.length > 0) return all;
-  const hasEvents = section.event_effects || section.points.some((p) => p.challenge);
+  if ((compared.length > 0 || load.length > 0) && !isTimeline(read)) return all;
+  const hasEvents = section.points.some((p) => p.effects || p.challenge || p.events?.length > 0);
   const first = all.filter((f) =>
     hasEvents ? f.id === 'timeline' : told.length > 0 && subjects[f.id]?.test(told[0].pointer),
   );

@@ -31,7 +31,7 @@ function wide(svg) {
   );
 }
 
-async function drawn(figure, section) {
+async function drawn(figure) {
   if (style === 'paper') return svgText(paperDrawing(figure));
   const options = { width, theme: themes.light, titled: true };
   if (figure.draw) return svgText(wholeDrawing(figure, options));
@@ -59,7 +59,12 @@ async function filesOf(sections) {
     const links = new Map();
     for (const figure of (all ? figureFilesOf(section) : record.charts).filter(isWritten)) {
       const isLinked = Boolean(report) && !links.has(figure.id) && record.charts.some(({ id }) => id === figure.id);
-      const file = names.fileOf(`${section.name}_${figure.id}`, await drawn(figure, section), isLinked);
+      const svg = await drawn(figure).catch((error) => {
+        if (error instanceof ChartTooLarge) throw error;
+        console.error(`shardsim: warning: left out: "${figure.title}" can't be drawn: ${error.message}`);
+      });
+      if (!svg) continue;
+      const file = names.fileOf(`${section.name}_${figure.id}`, svg, isLinked);
       charts.push(file);
       if (isLinked) links.set(figure.id, relative(dirname(report), join(folder, `${file.name}.svg`)));
     }

@@ -1,8 +1,9 @@
 // Shows how requests are spread over keys and time, as the key visualizers of production stores do.
+import { atClock, eventStrips } from './event_strip.js';
 import { slowNodeNote } from './nodes.js';
 import { zoom } from './series.js';
-import { atClock, eventStrips, eventsOf } from './timeline.js';
-import { clockOf, readable } from './units.js';
+import { eventsOf } from './timeline.js';
+import { clockOf } from './units.js';
 
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
@@ -32,46 +33,6 @@ function moves(columns, rows) {
   const way = Math.sign(sum(steps));
   const small = steps.filter((step) => step * way >= 0 && step * way <= rows / 8).length;
   return small > 0.9 * steps.length && Math.abs(sum(steps)) >= rows / 2;
-}
-
-/**
- * Compares the rows that the hottest one has passed with those that it will reach: how many times
- * as many requests they have.
- */
-function trail(requests, columns) {
-  const rows = requests.length;
-  const way = Math.sign(columns.at(-1) - columns[0]) || 1;
-  const beside = (side) =>
-    sum(
-      columns.flatMap((hot, c) =>
-        Array.from({ length: Math.floor(rows / 4) }, (_, i) => hot + side * way * (i + 2))
-          .filter((row) => row >= 0 && row < rows)
-          .map((row) => requests[row][c]),
-      ),
-    );
-  return beside(-1) / beside(1);
-}
-
-/** Says in words what an expert would see in the heat map. */
-function diagnosisOf(requests) {
-  const totals = requests.map(sum);
-  const columns = requests[0].map((_, c) => hottest(requests.map((row) => row[c])));
-  if (steady(requests)) {
-    return Math.max(...totals) > (4 * sum(totals)) / totals.length
-      ? 'The hot spot is stationary: a hot key, or a few adjacent ones.'
-      : 'The hot spot is stationary.';
-  }
-  if (!moves(columns, requests.length)) return 'The hot spot shifts over time.';
-  return trail(requests, columns) > 2
-    ? 'The hot spot moves through the key space: the newest keys are hot.'
-    : 'The hot spot moves through the key space: a scan in key order.';
-}
-
-function noteOf({ requests }) {
-  const totals = requests.map(sum);
-  const share = (100 * Math.max(...totals)) / sum(totals);
-  const even = 100 / requests.length;
-  return `The hottest ${readable(even)}% of the key space gets ${readable(share)}% of the requests. ${diagnosisOf(requests)}`;
 }
 
 /** Whether the same part of the keys is the hottest for most of the time. */
@@ -164,7 +125,8 @@ export function heatMap(section) {
     {
       id: 'keys',
       title: 'Requests by key and time',
-      note: noteOf(heat) + slowNodeNote([point]),
+      note:
+        'A level stripe is a hot key or range; a rising one is a scan, or the newest keys.' + slowNodeNote([point]),
       rows: cellsOf(heat),
       zooms: true,
       spec: (view) => spec(heat, eventsOf([point]), view),

@@ -98,9 +98,14 @@ export function fateOf({ was, is }, { joined = [], left = [] }) {
   return is.some((n) => joined.includes(n)) || was.some((n) => left.includes(n)) ? 'moves' : 'needless';
 }
 
-/** A key with its nodes, "alice: 2 → 5". A long name loses its beginning, which keys often share. */
+/**
+ * A key with its nodes, "alice: 2 → 5". Where room is short, it has only the nodes that change, and a long name loses
+ * its beginning, which keys often share.
+ */
 function labelOf({ name, was, is, fate }, room) {
-  const nodes = fate === 'stays' ? `: ${was}` : `: ${was} → ${is}`;
+  const arrow = (from, to) => (fate === 'stays' ? `: ${from}` : `: ${from} → ${to}`);
+  const isRoomy = fate === 'stays' || 1.15 * widthOfText(name + arrow(was, is)) <= room;
+  const nodes = isRoomy ? arrow(was, is) : arrow(was.filter((n) => !is.includes(n)), is.filter((n) => !was.includes(n)));
   const letters = [...name].slice(-200);
   let text = name + nodes;
   while (1.15 * widthOfText(text) > room && letters.shift()) text = `…${letters.join('')}${nodes}`;

@@ -138,7 +138,7 @@ function rowsOf(choice, axis) {
     title: `From ${before} to ${choice.nodes} nodes`,
     about: (_, changed) => [
       percent(changed[change].keys_moved_fraction),
-      `of the keys move; ideal: ${percent(changed[change].least_fraction)}`,
+      `of the data moves; ideal: ${percent(changed[change].least_fraction)}`,
     ],
     // Of many nodes, the result has no ways, and the ring alone shows what moves.
     draw: (_, changed) =>
@@ -164,6 +164,14 @@ function rowsOf(choice, axis) {
         size,
       ),
   };
+  const reads = {
+    title: 'Reads after salting: a read of a hot key visits all its salts',
+    about: ({ salted_reads: { max_over_mean, amplification } }) => [
+      times(max_over_mean),
+      `max load over the unsalted mean; reads need ${times(amplification)} the requests`,
+    ],
+    draw: bars('salted_reads', 'load', true),
+  };
   return [
     moving,
     ring,
@@ -178,14 +186,22 @@ function rowsOf(choice, axis) {
       about: over('salted_load', 'write'),
       draw: bars('salted_load', 'load', true),
     },
+    ...(choice.salt > 1 ? [reads] : []),
   ];
+}
+
+/** The metrics of both runs. Each strategy of the first also gets the load of its salted reads. */
+function parsed(texts, saltedReads) {
+  const answers = texts.map((text) => JSON.parse(text));
+  answers[0].strategies.forEach((strategy, i) => (strategy.salted_reads = saltedReads[i]));
+  return answers;
 }
 
 /** The section's ID, which is also the fragment of its URL. */
 export const placementsId = 'laboratory_section';
 
 /** `start` has what differs from the usual settings at first. */
-function laboratory({ strategies, answers: firstAnswers, packed }, heading, start, note) {
+function laboratory({ strategies, answers: firstAnswers, saltedReads: firstReads, packed }, heading, start, note) {
   const works = canRun();
   const choice = works ? { ...first, ...start } : { ...first };
   for (const side of ['left', 'right']) {
@@ -194,7 +210,7 @@ function laboratory({ strategies, answers: firstAnswers, packed }, heading, star
   }
   // Below results, the first picture is of their settings, and comes with the first answer.
   let awaited = works && start !== undefined;
-  let answers = firstAnswers.map((text) => JSON.parse(text));
+  let answers = parsed(firstAnswers, firstReads);
   let shown = { ...first }; // what `answers` are of
   let axis = 0;
   let moving = false;
@@ -247,12 +263,12 @@ function laboratory({ strategies, answers: firstAnswers, packed }, heading, star
   let asked;
   const worker =
     works &&
-    workerOf(packed, ({ answers: texts, read, error }) => {
+    workerOf(packed, ({ answers: texts, saltedReads, read, error }) => {
       clearTimeout(slow);
       awaited = false;
       picture.hidden = Boolean(error) && asked.own_keys; // it shows other keys
       if (error) return say(inWords(error), true);
-      answers = texts.map((text) => JSON.parse(text));
+      answers = parsed(texts, saltedReads);
       shown = asked;
       if (!typedWrong) say(shown.own_keys ? keysOf(answers[0].keys, read) : '');
       draw();

@@ -56,25 +56,29 @@ export function startModule(compiled) {
      * returns the metrics as JSON.
      */
     run: (settings) => call('run', settings),
+    /** For each strategy of the last run, if all requests were reads: { shares, hot_shares, max_over_mean, amplification }. */
+    saltedReads: () => JSON.parse(textAt(exported.salted_reads())),
     /** How the last run has read the list of keys: "weights beside the keys, 2 lines, 2 keys". */
     howRead: () => textAt(exported.how_read()).replace(/^-: /, ''),
     /** The design problems: { name, question, designs, challenges, file }, with lists of names and the config. */
     problems: () => JSON.parse(textAt(exported.problems())),
     /**
-     * Checks a cell, { problem, design, challenge, set }, where `set` lists arguments of --set. Returns its `config`
+     * Checks a cell, { problem, design, challenge, set }, where `set` lists arguments of --set; a timeline has those of
+     * --at in `at`, and no challenge. Returns its `config`
      * for `shardsim run`, its `nodes`, its planned `duration_s`, and a pilot run's estimate of `requests` and `events`.
      */
     planCell: (cell) => JSON.parse(call('plan_cell', cell)),
     /**
      * Runs a cell. `progress` gets { simulated_s, duration_s, requests, events }, and may throw to stop it. Returns
-     * - `metrics`: the command's JSON text; `events`; `warnings`;
-     * - `holds`, the scorecard's `text` and `reason`, and the sentence `verdict`;
-     * - `replay`: the names of the `zones` and each node's `zone`; for each frame its `end_s`, each node's `cpu` in
+     * - `metrics` and `demand`: the command's JSON texts; `events`; `warnings`;
+     * - for a challenge, `replay`: the names of the `zones` and each node's `zone`; for each frame its `end_s`, each node's `cpu` in
      *   percent, and a `state` with a letter per node: u(p), d(own) or a(bsent). It includes a challenge's extra time.
      */
     runCell(cell, progress) {
       onProgress = progress;
       return JSON.parse(call('run_cell', cell));
     },
+    /** Judges a cell without its design, with the `results` of runCell() by design. See Comparison in problem_types.js. */
+    compareCells: (request) => JSON.parse(call('compare_cells', request)),
   };
 }

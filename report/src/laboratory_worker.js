@@ -26,7 +26,10 @@ function serve(start) {
     }
     return { plan, isTooLong };
   };
-  const runPlacements = ({ runs }) => ({ answers: runs.map((settings) => started.run(settings)), read: started.howRead() });
+  const runPlacements = ({ runs: [now, changed] }) => {
+    const [first, saltedReads] = [started.run(now), started.saltedReads()];
+    return { answers: [first, started.run(changed)], saltedReads, read: started.howRead() };
+  };
   onmessage = async ({ data }) => {
     if (data.packed) {
       const text = atob(data.packed);
@@ -39,13 +42,13 @@ function serve(start) {
       keys = data.keys;
       started = null;
     }
-    if (!data.runs && !data.cell) return;
+    if (!data.runs && !data.cell && !data.compare) return;
     try {
       if (!started) {
         started = start(await compiled);
         if (keys) started.takeKeys(keys);
       }
-      postMessage(data.cell ? runCell(data) : runPlacements(data));
+      postMessage(data.cell ? runCell(data) : data.compare ? started.compareCells(data.compare) : runPlacements(data));
     } catch (error) {
       started = null;
       // WebAssembly has an error of its own where memory ends.
@@ -60,8 +63,9 @@ export const canRun = () =>
 
 /**
  * Starts a worker. `packed` is the module, compressed and in base64. `answered` gets { error }, or else:
- * - for ask({ runs }), with lists of placement settings: { answers, read }, which says how the reader's keys were read;
- * - for ask({ cell, maxEvents }): a CellAnswer, while `progressed` gets the share of the run that is done.
+ * - for ask({ runs }), with lists of placement settings: { answers, saltedReads, read }, which says how the reader's keys were read;
+ * - for ask({ cell, maxEvents }): a CellAnswer, while `progressed` gets the share of the run that is done;
+ * - for ask({ compare }): a Comparison.
  * A request cancels the one before it, which is then never answered. A new worker has to compile the module again,
  * so a busy one is terminated only once its request has taken `patience` ms.
  */

@@ -3,6 +3,7 @@
 /** @import { Cell, Fact, Section, Sharding, Table } from './types.js' */
 /** @import { Part } from './plan_record.js' */
 /** @import { recordOf } from './record.js' */
+import { groupedFindings } from './findings.js';
 import { changeParts, limitParts, planTitle, rolesTable, statementsTable, todayParts, workByKind } from './plan_record.js';
 import { assumptionTables } from './record.js';
 import { failureTables, legendOf, measurementTables, scorecardTable } from './scorecard.js';
@@ -35,7 +36,7 @@ const fenceFor = (code, least) => '`'.repeat(Math.max(least, ...(code.match(/`+/
 
 /** @param {Cell} cell */
 function cellText(cell) {
-  if (typeof cell === 'string') return cell === '-' ? cell : escaped(cell);
+  if (typeof cell === 'string') return cell === '-' ? cell : (cell.startsWith('  ') ? '&emsp;' : '') + escaped(cell);
   const code = cell.code.replace(/\s+/g, ' ').trim().replaceAll('|', '\\|');
   const [fence, space] = [fenceFor(code, 1), code.includes('`') ? ' ' : ''];
   return fence + space + code + space + fence;
@@ -107,7 +108,9 @@ export function markdownOf(section, record, chartPaths) {
     escaped(sharding?.search_rule ?? ''),
     ...record.tables.flatMap(table),
     record.legend,
-    escaped(record.equal),
+    ...groupedFindings(record.findings).flatMap((group) =>
+      'table' in group ? table(group.table) : 'facts' in group ? factList(group.facts) : escaped(group.note),
+    ),
     ...record.charts.map(({ title }, i) => `![${escaped(title)}](${linkTarget(chartPaths[i])})`),
     ...[...scorecards.flatMap(measurementTables), ...scorecards.flatMap(failureTables), ...assumptionTables(section)].flatMap((own) => partBlocks({ title: own.caption, table: own })),
     ...(sharding ? [...changeParts(sharding).flatMap(partBlocks), ...planBlocks(sharding, planTitle(section))] : []),

@@ -79,8 +79,8 @@ export function movingKeys(
         told(
           path(shapeOf(some), sort, some[2] * scale),
           some[0] === some[1]
-            ? `${readable(100 * some[2])}% of the keys stay on node ${some[0]}`
-            : `${readable(100 * some[2])}% of the keys move from node ${some[0]} to node ${some[1]}`,
+            ? `${readable(100 * some[2])}% of the data stays on node ${some[0]}`
+            : `${readable(100 * some[2])}% of the data moves from node ${some[0]} to node ${some[1]}`,
         ),
       ),
     ];

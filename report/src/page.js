@@ -77,4 +77,10 @@ addEventListener('resize', () => {
   resizing = setTimeout(drawAll, 200);
 });
 darkness.addEventListener('change', drawAll);
+// The browser prints as soon as this handler and its promises have run, so no figure may wait for a timer.
+addEventListener('beforeprint', () => {
+  drawAll.turn += 1;
+  for (const figure of page.figures) figure.draw();
+});
+addEventListener('afterprint', drawAll);
 drawAll();

@@ -1,7 +1,6 @@
 // Shows latency percentiles. Each operation has a panel with a line for each design.
 import { looksOf, someOf } from './designs.js';
 import { lineChart } from './line_chart.js';
-import { withPoint } from './series.js';
 import { numberOf, readable, unitOf } from './units.js';
 
 const mostPoints = 12;
@@ -29,28 +28,6 @@ const timeOf = (us) => {
   const { unit, factor } = unitOf('microseconds', us);
   return readable(us * factor, unit);
 };
-
-/**
- * Compares the points with the lowest and the highest p99 latency, for the first operation that has
- * one.
- */
-function noteOf(rows) {
-  const at = rows.filter((r) => r.percentile === 'p99' && r.operation === rows[0].operation);
-  const [least, ...others] = [...at].sort((a, b) => a.latency_us - b.latency_us);
-  const most = others.at(-1);
-  if (!most) return '';
-  const whose = `The p99 of ${least.operation}`;
-  if (least.latency_us === Infinity) return `${whose} is unbounded for every design. `;
-  // A difference of two percent decides nothing.
-  if (most.latency_us <= 1.02 * least.latency_us) {
-    return `${whose} is about ${timeOf(most.latency_us)} for every design. `;
-  }
-  const worst =
-    most.latency_us === Infinity
-      ? `unbounded ${withPoint(most.point)}`
-      : `${timeOf(most.latency_us)} ${withPoint(most.point)}`;
-  return `${whose} is ${timeOf(least.latency_us)} ${withPoint(least.point)}, and ${worst}. `;
-}
 
 /** Whether no percentile differs by a tenth between points: then lines would cover each other. */
 function alike(rows) {
@@ -89,7 +66,7 @@ export function percentiles(section) {
     {
       id: 'latency',
       title: 'Latency by percentile',
-      note: `${noteOf(rows)}Latency is measured from the intended start time, so it includes queueing.${never ? ' “Unbounded” means that the percentile falls on a failed request.' : ''}`,
+      note: `Latency is measured from the intended start time, so it includes queueing.${never ? ' “Unbounded” means that the percentile falls on a failed request.' : ''}`,
       rows,
       draw: (view) =>
         lineChart(

@@ -114,16 +114,10 @@ function drawBars(points, { width, theme }) {
   return stacked(width, [colourKey(key, width, theme), inRows(parts, columns, width)], 6);
 }
 
-function barsNote([{ label, placed: p }], several) {
-  const nodes = p.nodes ?? p.keys.length;
-  const mean = p.even ? `The dashed line is an even share, ${percent(1 / nodes)}.` : '';
-  const hot =
-    p.hot_keys > 0
-      ? ` ${p.hot_keys === 1 ? 'One key is hot: it gets' : `${readable(p.hot_keys)} keys are hot: each gets`} at least ${percent(0.2 / nodes)} of the requests.`
-      : '';
-  const salted = p.salted
-    ? ` With ${p.salts} salts per hot key, the most loaded node${several ? ` with ${label}` : ''} gets ${percent(most(p.salted))} of the writes instead of ${percent(most(p.load))}; the mean read fan-out is ${readable(p.reads_per_read)}.`
-    : '';
+function barsNote([{ placed: p }]) {
+  const mean = p.even ? 'The dashed line is an even share.' : '';
+  const hot = p.hot_keys > 0 ? ` Hot keys (${readable(p.hot_keys)}) each get at least a fifth of a node’s mean load.` : '';
+  const salted = p.salted ? ` Each has ${p.salts} salts, all of which a read visits; the mean read fan-out is ${readable(p.reads_per_read)}.` : '';
   const old =
     p.hot_keys === null
       ? ' This result has no hot-key shares and no data movement: run it again to add them.'
@@ -146,7 +140,7 @@ function bars(points, all) {
   return {
     id: 'keys_and_load',
     title: 'Keys and load by node',
-    note: barsNote(points, points.length > 1) + howMany(points, all),
+    note: barsNote(points) + howMany(points, all),
     rows,
     draw: (view) => drawBars(points, view),
   };
@@ -197,7 +191,7 @@ function movesOf(points, all, change) {
     const panel = columnWidth(width, columns);
     const parts = shown.map((p) => {
       const words =
-        `${percent(p.moved)} of the keys move` +
+        `${percent(p.moved)} of the data moves` +
         (p.needless > 0.00005 ? `, ${percent(p.needless)} unnecessarily` : '');
       const picture = movingKeys(
         { ...p, shares: p.placed.keys },
@@ -217,19 +211,12 @@ function movesOf(points, all, change) {
     ];
     return stacked(width, [colourKey(key, width, theme), inRows(parts, columns, width)], 6);
   };
-  const [least, worst] = [...shown]
-    .sort((a, b) => a.moved - b.moved)
-    .filter((_, i, s) => i === 0 || i === s.length - 1);
-  const compared = worst && worst.moved > 1.1 * least.moved;
   return [
     {
       id,
       title: `Data moved when ${what}`,
       note:
-        `From ${first.keys.length} ${first.keys.length === 1 ? 'node' : 'nodes'} (top) to ${first[change].nodes} (bottom). ` +
-        (compared
-          ? `${percent(worst.moved)} of the keys move with ${worst.label}, and ${percent(least.moved)} with ${least.label}.`
-          : `${percent(least.moved)} of the keys move.`) +
+        `From ${first.keys.length} ${first.keys.length === 1 ? 'node' : 'nodes'} (top) to ${first[change].nodes} (bottom).` +
         howMany(points, all),
       rows: shown.flatMap(({ label, moves }) =>
         moves.map(([from, to, part]) => ({
@@ -265,7 +252,7 @@ function rings(points) {
   const fates = (ring) => ring.keys.map((key) => fateOf(key, ring));
   const wordsOf = (ring) =>
     listed && grows
-      ? `${fates(ring).filter((fate) => fate !== 'stays').length} of ${ring.keys.length} keys move`
+      ? `${fates(ring).filter((fate) => fate !== 'stays').length} of ${ring.keys.length} keys move${ring.keys[0].was.length > 1 ? ' a replica' : ''}`
       : ring.before.length > 0
         ? `${ring.before.length} arcs`
         : '';

@@ -2,14 +2,16 @@
 // What the reader of the six problems chooses, as cells for the module, as commands and as a URL.
 // Designs, challenges and default values come from the problem files.
 /** @import { Quantity } from './laboratory_controls.js' */
-/** @import { CellRequest, Problem } from './problem_types.js' */
+/** @import { CellAnswer, CellRequest, Problem } from './problem_types.js' */
+/** @import { TimelineEvent } from './timeline_events.js' */
 import { objection, quoted } from './laboratory_controls.js';
+import { addEventFromText, eventText } from './timeline_events.js';
 
 /**
  * `values` has the sliders that differ from the problem file, by their names for `--set`. `time_s` is the
- * position of the replay, once the reader has moved it.
+ * position of the replay, once the reader has moved it. Any `events` replace the challenge.
  * @typedef {{ problem: Problem, designs: string[], challenge: string, values: Record<string, number>,
- *   time_s?: number }} Choice
+ *   events: TimelineEvent[], time_s?: number }} Choice
  * @typedef {Quantity & { name: string, unit?: string, means?: string, inFile: (file: any) => number }} Setting
  */
 
@@ -112,7 +114,7 @@ export const systems = {
     title: 'Orders',
     settings: [nodes, cores, rate(500, 1.5e5), zipf('Customer')],
     challenge: 'huge customers',
-    designs: ['by customer', 'customer, split'],
+    designs: ['by customer', 'by order ID'],
   },
 };
 
@@ -129,7 +131,8 @@ function maxStrength(path, usual) {
  * celebrity's followers, which has its own.
  * @param {Choice} choice @returns {Setting | undefined}
  */
-export function strengthOf({ problem, challenge }) {
+export function strengthOf({ problem, challenge, events }) {
+  if (events.length > 0) return undefined;
   const own = problem.file.challenges[challenge];
   /** @type {{ name: string, of?: string, means: string }} */
   const { name, of: path = '', means } = own.strength ?? {};
@@ -148,7 +151,7 @@ const settingsOf = (choice) => [strengthOf(choice) ?? [], systems[choice.problem
 /** @param {Problem} problem @returns {Choice} */
 export function exampleOf(problem) {
   const { designs, challenge } = systems[problem.name];
-  return { problem, designs: [...designs], challenge, values: {} };
+  return { problem, designs: [...designs], challenge, values: {}, events: [] };
 }
 
 /** @param {Choice} choice @param {Setting} setting */
@@ -168,7 +171,18 @@ const assignmentsOf = (choice, withUnits = true) =>
 
 /** @param {Choice} choice @returns {CellRequest[]} */
 export const cellsOf = (choice) =>
-  choice.designs.map((design) => ({ problem: choice.problem.name, design, challenge: choice.challenge, set: assignmentsOf(choice) }));
+  choice.designs.map((design) => ({
+    problem: choice.problem.name,
+    design,
+    ...(choice.events.length > 0 ? { at: choice.events.map(eventText) } : { challenge: choice.challenge }),
+    set: assignmentsOf(choice),
+  }));
+
+/** The request that judges those cells that have a result. @param {CellRequest[]} cells @param {CellAnswer[]} answers */
+export function comparisonOf(cells, answers) {
+  const results = answers.flatMap(({ result }, side) => (result ? [[cells[side].design, { metrics: result.metrics, demand: result.demand }]] : []));
+  return { ...cells[0], results: Object.fromEntries(results) };
+}
 
 /** The cells whose results the page has before it runs anything. @param {Problem[]} problems */
 export const openingCells = (problems) => cellsOf(readFragment('', problems).choice);
@@ -181,16 +195,19 @@ export function commandsOf(choice) {
   const run = ['shardsim run', choice.problem.name];
   const designs = [...new Set(choice.designs)].map((name) => `--design ${forShell(name)}`);
   const settings = assignmentsOf(choice).map((text) => `--set ${text}`);
+  // Without a stated seed, the command repeats a borderline cell under further seeds.
+  const test = choice.events.length > 0 ? choice.events.map((e) => `--at ${forShell(eventText(e))}`) : ['--seeds 1', `--challenge ${forShell(choice.challenge)}`];
   return {
-    cells: [...run, ...designs, `--challenge ${forShell(choice.challenge)}`, ...settings].join(' '),
+    cells: [...run, ...designs, ...test, ...settings].join(' '),
     scorecard: [...run, ...settings].join(' '),
   };
 }
 
 /** The end of the page's URL. @param {Choice} choice */
 export function fragmentOf(choice) {
-  const { problem, designs: [left, right], challenge, time_s } = choice;
-  const names = new URLSearchParams({ problem: problem.name, left, right, challenge });
+  const { problem, designs: [left, right], challenge, events, time_s } = choice;
+  const names = new URLSearchParams({ problem: problem.name, left, right, ...(events.length === 0 && { challenge }) });
+  for (const event of events) names.append('at', eventText(event));
   return [`#${names}`, ...assignmentsOf(choice, false), ...(time_s === undefined ? [] : [`time=${time_s}`])].join('&');
 }
 
@@ -205,9 +222,11 @@ export function readFragment(fragment, problems) {
   if (!problem) return { ...readFragment('', problems), errors: [`There is no problem ${quoted(name)}.`] };
   const choice = exampleOf(problem);
   const seen = new Set();
-  // The challenge decides which strength has a slider, so it is read first.
-  const parameters = [...given].sort(([a], [b]) => Number(b === 'challenge') - Number(a === 'challenge'));
+  // The challenge and the events decide which strength has a slider, so they are read first.
+  const isFirst = (/** @type {string} */ key) => Number(key === 'challenge' || key === 'at');
+  const parameters = [...given].sort(([a], [b]) => isFirst(b) - isFirst(a));
   const errors = parameters.map(([key, text]) => {
+    if (key === 'at') return addEventFromText(choice.events, problem, text);
     if (seen.has(key)) return `${quoted(key)} is given twice.`;
     seen.add(key);
     return key === 'problem' ? '' : readParameter(choice, key, text);

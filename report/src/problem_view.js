@@ -3,14 +3,17 @@
 // module has decided; nothing here compares a value with a limit.
 /** @import { Choice, Setting } from './problem_choice.js' */
 /** @import { cellRunner } from './problem_runner.js' */
-/** @import { CellAnswer } from './problem_types.js' */
+/** @import { CellAnswer, Comparison, JudgedCell } from './problem_types.js' */
 import { download } from './drawing.js';
 import { element } from './element.js';
+import { findingsElement } from './findings.js';
 import { commandBox, numberSlider, quoted, statusLine, withoutWebAssembly } from './laboratory_controls.js';
 import { canRun } from './laboratory_worker.js';
 import { cellsOf, commandsOf, fragmentOf, setValue, sides, strengthOf, systems, valueOf } from './problem_choice.js';
 import { replayView } from './replay.js';
-import { states } from './scorecard.js';
+import { marks, wordOf } from './scorecard.js';
+import { smallPrint } from './table.js';
+import { eventControls, timelineElement } from './timeline_view.js';
 
 const sliderRest_ms = 200; // a slider must rest this long before a run starts
 const maxLinkErrors = 5;
@@ -18,45 +21,35 @@ const maxLinkErrors = 5;
 /** Percentiles keep their case. @param {string} text */
 const sentence = (text) => `${text.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`;
 
-/** @param {Choice} choice @param {CellAnswer[]} answers */
-function verdictOf({ designs, challenge }, answers) {
-  if (answers.every((a) => a.isTooLong)) return 'These runs are too long for the browser.';
-  if (!answers.some((a) => a.result)) return 'These settings have no result.';
-  const verbs = answers.map(({ result }) => (result ? (result.holds ? 'holds' : 'fails') : 'has no result'));
-  const clauses = [...new Set(designs.map((name, side) => `${quoted(name)} ${verbs[side]}`))];
-  const agree = clauses.length > 1 && verbs[0] === verbs[1];
-  const both = verbs[0] === 'holds' ? 'both designs hold' : 'both designs fail';
-  return `${challenge === 'normal' ? 'Under normal load' : `In ${quoted(challenge)}`}, ${agree ? both : clauses.join(' and ')}.`;
+/** The command's sentence. @param {CellAnswer[]} answers @param {Comparison} comparison */
+function verdictOf(answers, { verdict, error }) {
+  if (verdict) return sentence(verdict[0]);
+  return error ?? (answers.every((a) => a.isTooLong) ? 'These runs are too long for the browser.' : 'These settings have no result.');
 }
 
-/** Whether a design holds, and why. @param {CellAnswer} answer */
-function outcomeOf({ result, error }) {
+/** Whether a design holds, why, and at what price; in a timeline, only its warnings. @param {CellAnswer} answer @param {JudgedCell} [cell] */
+function outcomeOf({ result, error }, cell) {
   if (!result) {
     const why = error ?? 'Lower the load, or use the command below.';
     return element('div', { className: 'outcome' }, element('strong', {}, error ? 'Cannot run' : 'Too long for the browser'), element('p', {}, why));
   }
-  const { caches, challenge, replication } = JSON.parse(result.metrics);
-  const { sign, word } = result.holds ? states.holds : states.fails;
-  const percent = (/** @type {number} */ share) => `${Number((100 * share).toPrecision(2))}%`;
-  const facts = [
-    result.holds ? result.verdict.replaceAll(/"(.*?)"/g, '“$1”') : result.reason,
-    result.holds && challenge.ideal_over_all && `${percent(challenge.moved_over_all)} of the data moves; the ideal is ${percent(challenge.ideal_over_all)}`,
-    result.holds && challenge.judged_moved_over_all < challenge.moved_over_all && `${percent(challenge.judged_moved_over_all)} moves apart from indivisible large keys`,
-    caches?.count && `it adds ${caches.count} cache ${caches.count === 1 ? 'machine' : 'machines'}`,
-    result.holds && replication.stale_reads && `${percent(replication.stale_fraction)} of the reads are stale`,
-  ];
+  const warnings = result.warnings.map((text) => element('p', {}, `Warning: ${text}`));
+  if (!cell) return element('div', { className: warnings.length > 0 ? 'outcome' : '' }, warnings);
+  const { mark, text, reason, moves, trade_offs } = cell;
+  const facts = mark === 'none' ? ['the design has no cache'] : [reason, moves];
   return element(
     'div',
-    { className: `outcome ${word}` },
-    element('strong', {}, result.holds ? `${sign} ${word}` : `${sign} ${word}: ${result.text}`),
+    { className: `outcome ${mark}` },
+    element('strong', {}, `${marks[mark].sign} ${wordOf(cell)}${mark === 'none' ? '' : `: ${text}`}`.trim()),
     element('p', {}, facts.filter(Boolean).map(sentence).join(' ')),
-    result.warnings.map((text) => element('p', {}, `Warning: ${text}`)),
+    trade_offs && element('p', {}, sentence(`Trade-offs: ${trade_offs}`)),
+    warnings,
   );
 }
 
 /** @param {Choice} choice @param {CellAnswer} answer @param {number} side */
-function downloadsOf({ problem, designs, challenge }, { plan, result }, side) {
-  const name = `${problem.name}_${designs[side]}_${challenge}`.replaceAll(/\W+/g, '-');
+function downloadsOf({ problem, designs, challenge, events }, { plan, result }, side) {
+  const name = `${problem.name}_${designs[side]}_${events.length > 0 ? 'timeline' : challenge}`.replaceAll(/\W+/g, '-');
   /** @param {string} kind @param {string} text */
   const button = (kind, text) =>
     element('button', {
@@ -69,10 +62,10 @@ function downloadsOf({ problem, designs, challenge }, { plan, result }, side) {
 }
 
 /** The chosen parts of the problem file, and what all its designs share. @param {Choice} choice */
-function definitionsOf({ problem: { name, file }, designs, challenge }) {
+function definitionsOf({ problem: { name, file }, designs, challenge, events }) {
   const parts = [
     ...[...new Set(designs)].map((design) => [quoted(design), file.designs[design]]),
-    [quoted(challenge), { ...file.challenge, ...file.challenges[challenge] }],
+    ...(events.length > 0 ? [] : [[quoted(challenge), { ...file.challenge, ...file.challenges[challenge] }]]),
     ...[name, 'workload', 'cluster', 'store', 'clients', 'slo'].filter((key) => key in file).map((key) => [key, file[key]]),
   ];
   return parts.flatMap(([title, value]) => [element('dt', {}, title), element('dd', {}, element('code', {}, JSON.stringify(value, null, 1)))]);
@@ -83,12 +76,18 @@ function challengePicker(choice, changed) {
   const options = choice.problem.challenges.map((name) => {
     const onchange = () => {
       choice.challenge = name;
+      choice.events = [];
       delete choice.time_s;
       changed();
     };
-    return element('label', {}, element('input', { type: 'radio', name: 'challenge', value: name, checked: name === choice.challenge, onchange }), name);
+    return element('label', {}, element('input', { type: 'radio', name: 'challenge', value: name, onchange }), name);
   });
-  return element('fieldset', { className: 'challenges' }, element('legend', {}, 'Challenge'), options);
+  /** @type {HTMLElement} */
+  const made = element('fieldset', { className: 'challenges' }, element('legend', {}, 'Challenge'), options);
+  const show = () => {
+    for (const input of made.querySelectorAll('input')) input.checked = choice.events.length === 0 && input.value === choice.challenge;
+  };
+  return { made, show };
 }
 
 /** @param {Choice} choice @param {number} side @param {() => void} changed */
@@ -114,8 +113,8 @@ function strengthControl(choice, sliderOf) {
   let challenge = '';
   const show = () => {
     const setting = strengthOf(choice);
-    if (challenge !== choice.challenge) {
-      challenge = choice.challenge;
+    if (challenge !== (setting ? choice.challenge : '')) {
+      challenge = setting ? choice.challenge : '';
       slider = setting && sliderOf(setting);
       made.replaceChildren(...(slider ? [slider.made, meaning] : []));
     }
@@ -138,7 +137,10 @@ export function problemView(choice, linkErrors, runner) {
   const verdict = element('p', { className: 'verdict', role: 'status' }, 'Simulating …');
   const status = statusLine();
   const progress = element('progress', { ariaLabel: 'Progress of the simulation' });
-  const [outcomes, downloads] = ['outcomes', 'downloads'].map((name) => element('div', { className: `pair ${name}` }));
+  const [descriptions, outcomes, downloads] = ['descriptions', 'outcomes', 'downloads'].map((name) => element('div', { className: `pair ${name}` }));
+  const details = element('div', { className: 'compared-in-time' });
+  /** @type {ReturnType<typeof timelineElement> | undefined} */
+  let picture;
   const definitions = element('dl', { className: 'facts' });
   const [command, scorecardCommand] = [commandBox(), commandBox()];
   const keepInUrl = () => history.replaceState(null, '', fragmentOf(choice));
@@ -153,18 +155,26 @@ export function problemView(choice, linkErrors, runner) {
     downloads.inert = true;
     progress.value = done;
   };
-  /** @param {CellAnswer[]} answers */
-  const finished = (answers) => {
-    made.dataset.state = 'finished';
+  /** @param {CellAnswer[]} answers @param {Comparison} comparison */
+  const finished = async (answers, comparison) => {
+    const isTimeline = choice.events.length > 0;
     downloads.inert = false;
-    verdict.textContent = verdictOf(choice, answers);
-    outcomes.replaceChildren(...answers.map(outcomeOf));
+    verdict.textContent = verdictOf(answers, comparison);
+    outcomes.replaceChildren(...answers.map((answer, side) => outcomeOf(answer, comparison.cells?.[choice.designs[side]])));
     downloads.replaceChildren(...answers.map((answer, side) => downloadsOf(choice, answer, side)));
-    replay.show(answers.map(({ result }, side) => result && { name: choice.designs[side], result }), choice.time_s);
+    replay.show(answers.map(({ result }, side) => (result?.replay ? { name: choice.designs[side], result } : undefined)), choice.time_s);
+    picture?.release();
+    picture = isTimeline ? timelineElement(choice, answers) : undefined;
+    const lines = isTimeline ? (comparison.verdict?.slice(1) ?? []) : [];
+    details.replaceChildren(...[...lines.map((line) => element('p', {}, sentence(line))), findingsElement(comparison.findings ?? []), picture?.made].filter(Boolean));
+    made.dataset.state = 'finished';
+    await picture?.draw();
   };
   const run = (delay_ms = 0) => {
     settings.forEach((setting, i) => sliders[i].show(valueOf(choice, setting)));
     strength.show();
+    challenges.show();
+    descriptions.replaceChildren(...choice.designs.map((name) => smallPrint(choice.problem.file.designs[name].description)));
     const { cells, scorecard } = commandsOf(choice);
     command.show(cells);
     scorecardCommand.show(scorecard);
@@ -189,8 +199,12 @@ export function problemView(choice, linkErrors, runner) {
     );
   const sliders = settings.map(sliderOf);
   const strength = strengthControl(choice, sliderOf);
+  const events = eventControls(choice, changed, (objection) => status.say(objection, true));
+  const challenges = challengePicker(choice, () => {
+    events.show();
+    changed();
+  });
 
-  const note = (/** @type {string} */ text) => element('p', { className: 'source' }, text);
   /** @type {HTMLElement} */
   const made = element(
     'section',
@@ -200,8 +214,9 @@ export function problemView(choice, linkErrors, runner) {
     element(
       'fieldset',
       { className: 'controls', disabled: !canRun() },
-      challengePicker(choice, changed),
+      challenges.made,
       strength.made,
+      events.made,
       element('div', { className: 'sliders' }, sliders.map((s) => s.made)),
     ),
     status.made,
@@ -209,14 +224,16 @@ export function problemView(choice, linkErrors, runner) {
       'div',
       {},
       element('div', { className: 'pair designs' }, progress, sides.map((_, side) => designPicker(choice, side, changed))),
+      descriptions,
       outcomes,
+      details,
       replay.made,
       downloads,
     ),
     element('h2', {}, 'Run it yourself'),
-    note('This page runs the simulator itself, under one seed, and its address has your choices. This command gives the same results:'),
+    smallPrint('This page runs the simulator itself, under one seed, and its address has your choices. This command gives the same results:'),
     command.made,
-    note('One challenge does not choose a design. This tests every design in every challenge, recommends one and states its trade-offs:'),
+    smallPrint('One challenge does not choose a design. This tests every design in every challenge, recommends one and states its trade-offs:'),
     scorecardCommand.made,
     element('details', {}, element('summary', {}, 'Settings in the problem file, before the sliders apply'), definitions),
   );
@@ -224,10 +241,11 @@ export function problemView(choice, linkErrors, runner) {
   run();
   return {
     made,
-    draw: replay.draw,
+    draw: () => (picture ? picture.draw() : replay.draw()),
     release() {
       runner.cancel();
       replay.pause();
+      picture?.release();
     },
   };
 }

@@ -4,9 +4,9 @@
 // sim/tools/output/decision.h). Without a `decision`, as for lab studies and searches, the
 // record is made of the ranking's summary and the points.
 /** @import { Decision, Fact, Figure, Metric, Section, Table, TerminalTable } from './types.js' */
-import { scorecardStatements } from './scorecard.js';
+import { outcomesByPoint, scorecardStatements } from './scorecard.js';
 import { sizingTables } from './sizing.js';
-import { equalMetrics, metricsByAnswer } from './subject.js';
+import { isTimeline, metricsByAnswer } from './subject.js';
 import { labelOf, textOf, wordsOf } from './units.js';
 
 const maxRows = 12;
@@ -50,6 +50,7 @@ function statementsOf({ answer, ranking, decision, scorecards, sharding, facts =
 function setupOf({ setup = {}, decision }) {
   return [
     { label: setup.of ? `Simulated (${setup.of})` : 'Simulated', text: setup.simulated },
+    { label: 'Given', text: setup.given },
     { label: 'Plan', text: setup.plan },
     { label: 'Assumed', text: setup.assumptions ? '' : setup.assumed },
     { label: 'Failure', text: setup.failure },
@@ -65,10 +66,13 @@ export function assumptionTables({ setup = {} }) {
 
 /**
  * The points, the best first, with these metrics.
- * @param {Section} section @param {Metric[]} metrics @param {string} caption @returns {Table}
+ * @param {Section} section @param {Metric[]} all @param {string} caption @returns {Table}
  */
-export function resultsTable({ settings, points }, metrics, caption) {
-  const flagged = points.some((p) => p.standing?.flag);
+export function resultsTable({ settings, points, scorecards }, all, caption) {
+  // A flag describes a design in all challenges, so a cell has its own outcome instead.
+  const outcomes = scorecards && outcomesByPoint(scorecards);
+  const metrics = all.filter(({ pointer }) => !outcomes || pointer !== '/metrics/challenge/holds');
+  const flagged = outcomes || points.some((p) => p.standing?.flag);
   const ranked = [...points].sort((a, b) => (a.standing?.position ?? 0) - (b.standing?.position ?? 0));
   return {
     caption,
@@ -79,12 +83,12 @@ export function resultsTable({ settings, points }, metrics, caption) {
         long: points.some((p) => p.names[i].length > 30),
       })),
       ...metrics.map((m) => ({ title: labelOf(m), name: m.pointer, number: true })),
-      ...(flagged ? [{ title: 'flag' }] : []),
+      ...(flagged ? [{ title: outcomes ? 'outcome' : 'flag' }] : []),
     ],
     rows: ranked.map((p) => [
       ...p.names,
       ...metrics.map((m) => textOf(p.metrics[m.pointer])),
-      ...(flagged ? [p.standing?.flag ?? ''] : []),
+      ...(flagged ? [(outcomes ? outcomes.get(points.indexOf(p)) : p.standing?.flag) ?? ''] : []),
     ]),
   };
 }
@@ -102,15 +106,16 @@ function queryTables({ columns: [first, ...others], rows }) {
 }
 
 /**
- * The terminal's tables. That of the conditions sums up that of the designs, and replaces it.
- * @param {Decision} decision @returns {Table[]}
+ * The terminal's tables. That of the conditions sums up that of the designs, and replaces it. A timeline
+ * omits the queries, so that its events stand out.
+ * @param {Decision} decision @param {boolean} hasEvents @returns {Table[]}
  */
-function decisionTables({ designs, queries, conditions, scaling = null }) {
+function decisionTables({ designs, queries, conditions, scaling = null }, hasEvents) {
   /** @param {string} caption @param {TerminalTable | null} table */
   const captioned = (caption, table) => (table ? [{ caption, ...table }] : []);
   const efficiency = captioned('Scaling efficiency, where 100% is linear', scaling);
   if (conditions) return [...captioned('Results by condition', conditions), ...efficiency];
-  return [...captioned('Results', designs), ...(queries ? queryTables(queries) : []), ...efficiency];
+  return [...captioned('Results', designs), ...(queries && !hasEvents ? queryTables(queries) : []), ...efficiency];
 }
 
 /**
@@ -145,14 +150,6 @@ function legendOf({ points, ranking }, tables) {
   return parts.length > 0 ? `${parts.join('; ').replace(/^[a-z]/, (c) => c.toUpperCase())}.` : '';
 }
 
-/** The sentence that replaces the charts of metrics without a difference. @param {Section} section */
-function equalSentenceOf(section) {
-  const equal = equalMetrics(section).map(
-    (/** @type {Metric} */ m) => `${labelOf(m)} (${section.points[0].metrics[m.pointer].text})`,
-  );
-  return equal.length > 0 ? `Equal for all designs: ${equal.join(', ')}.` : '';
-}
-
 /** The question of a section. What `partition` finds has none of its own. @param {Section} section */
 const questionOf = ({ question, points }) =>
   question ||
@@ -169,10 +166,11 @@ export function recordOf(section, figures) {
   const imbalances = ['demand', 'hotspot/serving_nodes', 'hotspot/node'].map((of) => `/metrics/${of}/max_over_mean`);
   const imbalance = imbalances.find((pointer) => section.metrics.some((m) => m.pointer === pointer));
   const metrics = metricsByAnswer(section).sorted.filter((m) => m.pointer === imbalance || !imbalances.includes(m.pointer));
-  const own = metrics.length > 0 ? [resultsTable(section, metrics.slice(0, maxMetrics), 'Results')] : [];
-  const events = section.event_effects ? [{ caption: 'Effect of each event', ...section.event_effects }] : [];
+  const { findings = [] } = section;
+  const isTabulated = !section.decision && findings.some(({ table }) => table);
+  const own = metrics.length > 0 && !isTabulated ? [resultsTable(section, metrics.slice(0, maxMetrics), 'Results')] : [];
   const sizes = sizingTables(section);
-  const tables = sizes.length > 0 ? sizes : [...events, ...(section.decision ? decisionTables(section.decision) : own)].map(abridged);
+  const tables = sizes.length > 0 ? sizes : (section.decision ? decisionTables(section.decision, isTimeline(section)) : own).map(abridged);
   return {
     question: questionOf(section),
     title: section.title ?? (questionOf(section) || section.name),
@@ -180,14 +178,11 @@ export function recordOf(section, figures) {
     facts: lines.map(factOf),
     authored,
     setup: setupOf(section),
-    warnings: section.warnings.map((d) => {
-      const point = Object.entries(d.point ?? {}).map(([setting, value]) => `${setting.replace(/(?<=^\/challenge)\/name$/, '').split('/').pop()} ${value}`);
-      return `${d.setting}: ${d.text}${point.length > 0 ? ` (${point.join(', ')})` : ''}`;
-    }),
+    warnings: section.warnings.map(({ setting, text, at }) => `${setting}: ${text}${at ? ` (${at})` : ''}`),
     tables,
+    findings,
     legend: section.scorecards ? '' : legendOf(section, tables),
     isComplete: !section.decision && sizes.length === 0 && section.metrics.length <= Math.min(metrics.length, maxMetrics) && section.points.length <= maxRows,
-    equal: section.scorecards || sizes.length > 0 ? '' : equalSentenceOf(section),
     charts: figures.slice(0, section.chosen?.length ?? Math.max(1, figures.filter((f) => f.isScorecard || f.isOverview).length)),
   };
 }

@@ -91,7 +91,7 @@ function panelElement({ name }, { value, words, chart }) {
 /** @param {{ name: string, result: CellResult }} design @returns {Run} */
 function runOf({ name, result }) {
   const metrics = JSON.parse(result.metrics);
-  return { name, replay: result.replay, challenge: metrics.challenge, rows: timelineRows(metrics) };
+  return { name, replay: /** @type {Replay} */ (result.replay), challenge: metrics.challenge, rows: timelineRows(metrics) };
 }
 
 /** @param {(time_s: number) => void} moved gets each time at which the reader stops the replay */
@@ -152,7 +152,7 @@ export function replayView(moved) {
     element(
       'p',
       { className: 'source' },
-      'The challenge starts at the dashed line, and a design must hold in the shaded window. Requests are counted when they end. ',
+      'The challenge starts at the dashed line, and a design must hold in the shaded window. Requests count where they start. ',
       'The p99 is unbounded (∞) where more than 1% of them fail or get no answer.',
     ),
   );

@@ -1,21 +1,31 @@
 // @ts-check
 // The words, tables and figures of a section's scorecards. They repeat what sim/tools/results/scorecard.h
 // has decided; nothing here compares a value with a limit.
-/** @import { Figure, Point, Scorecard, ScorecardCell, ScoredDesign, Section, Table } from './types.js' */
+/** @import { CellMark, Figure, Point, Scorecard, ScorecardCell, ScoredDesign, Section, Table } from './types.js' */
 import { drawScorecard } from './scorecard_chart.js';
 import { utilizationFigures } from './scorecard_sweep.js';
 import { dashes } from './sweep_chart.js';
 import { timeline } from './timeline.js';
 import { numberOf } from './units.js';
 
-/** A sign and a word for each state, so that none is told by its color alone. */
-export const states = {
-  holds: { sign: '✓', word: 'holds' },
-  fails: { sign: '✗', word: 'fails' },
-  undecided: { sign: '?', word: 'undecided' },
-  skipped: { sign: '', word: 'not run' },
-  no_result: { sign: '', word: 'no result' },
+/** A sign and words for each mark, so that none is told by its color alone. */
+export const marks = {
+  holds: { sign: '✓', word: 'holds', meaning: 'a check mark means that the design holds' },
+  tight: { sign: '!', word: 'tight', meaning: 'an exclamation mark means that it holds with less than the wanted headroom' },
+  fails: { sign: '✗', word: 'fails', meaning: 'a cross means that it fails' },
+  undecided: { sign: '?', word: 'undecided', meaning: 'a question mark means that the run could not decide' },
+  none: { sign: '', word: '', meaning: '' },
 };
+
+/** @type {Record<string, string>} */
+const withoutMark = { holds: 'does not apply', skipped: 'not run', no_result: 'no result' };
+
+/** @param {{ mark: CellMark, state: string }} cell */
+export const wordOf = ({ mark, state }) => marks[mark].word || withoutMark[state];
+
+/** The outcome of each cell that has a result, by the index of its point. @param {Scorecard[]} cards */
+export const outcomesByPoint = (cards) =>
+  new Map(cards.flatMap(({ designs }) => designs.flatMap(({ cells }) => cells.map((cell) => [cell.point, wordOf(cell)]))));
 
 /** @param {string} text @param {Scorecard} card */
 export const withConditions = (text, { title }) => (title ? `${text} (${title})` : text);
@@ -25,21 +35,16 @@ const sentence = (text) => text && `${text[0].toUpperCase()}${text.slice(1).repl
 
 /** @param {Scorecard} card */
 export function legendOf({ legend, designs }) {
-  const meanings = {
-    holds: 'a check mark means that the design holds',
-    fails: 'a cross means that it fails',
-    undecided: 'a question mark means that an estimate could not decide',
-    skipped: 'a dash means that it was not run',
-  };
-  const used = Object.entries(meanings).filter(([state]) => designs.some(({ cells }) => cells.some((cell) => cell.state === state)));
-  return `${sentence(legend)} ${sentence(used.map(([, meaning]) => meaning).join('; '))}`.trim();
+  const cells = designs.flatMap((design) => design.cells);
+  const meanings = [
+    ...Object.entries(marks).map(([name, { meaning }]) => cells.some(({ mark }) => mark === name) && meaning),
+    cells.some(({ state }) => state === 'skipped') && 'a dash means that it was not run',
+  ];
+  return `${sentence(legend)} ${sentence(meanings.filter(Boolean).join('; '))}`.trim();
 }
 
-/** A challenge that does not apply to a design has no sign. @param {ScorecardCell} cell */
-const hasSign = ({ state, applicable = true }) => applicable || state !== 'holds';
-
 /** @param {ScorecardCell} cell */
-export const signedText = (cell) => `${hasSign(cell) ? states[cell.state].sign : ''} ${cell.text}`.trim();
+export const signedText = ({ mark, text }) => `${marks[mark].sign} ${text}`.trim();
 
 /** What the verdict calls a design; empty for most. @param {Scorecard} card @param {ScoredDesign} design */
 export function roleOf({ result, recommended, closest }, { name }) {
@@ -110,7 +115,7 @@ function scorecardFigure(card) {
     reading: legendOf(card),
     isScorecard: true,
     rows: designs.flatMap((design) =>
-      design.cells.map(({ challenge, state, text, reason, utilization = null, resource = '', errors = null, errors_before = null, demand = null }) => ({
+      design.cells.map(({ challenge, state, mark, text, reason, utilization = null, resource = '', errors = null, errors_before = null, demand = null }) => ({
         design: design.name, challenge, state, text, reason, utilization, resource, errors, errors_before,
         strength: card.strengths?.[challenge]?.set ?? card.strengths?.[challenge]?.text ?? '',
         growth_limit: design.growth_limit ?? null,
@@ -118,6 +123,7 @@ function scorecardFigure(card) {
         ...Object.fromEntries((design.measurements ?? []).map(({ metric, value }) => [metric.replace(/^\/metrics/, 'design').replaceAll('/', '.'), value])),
         demand,
         'design.demand.max_over_mean': design.measurements?.find(({ metric }) => metric.endsWith('/max_over_mean'))?.value ?? null,
+        mark,
       })),
     ),
     draw: (view) => drawScorecard(designs, card.challenges, view),
@@ -142,9 +148,9 @@ function timelineOf(section, card, designs, challenge) {
 }
 
 /** A cell's outcome and its run, in sentences. @param {ScorecardCell} cell */
-export function outcomeOf({ state, reason, values, file, seed, seeds = 1 }) {
+export function outcomeOf({ state, mark, reason, values, file, seed, seeds = 1 }) {
   return [
-    state === 'skipped' ? reason : `${states[state].word}${reason && `: ${reason}`}`,
+    state === 'skipped' ? reason : `${mark === 'tight' ? 'holds, but is tight' : wordOf({ state, mark })}${reason && `: ${reason}`}`,
     values ?? '',
     file ? `result: ${file}${seeds > 1 ? ` (seed ${seed}, the worst of ${seeds})` : ''}` : '',
   ].filter(Boolean).map(sentence).join(' ');

@@ -50,15 +50,17 @@ const textBlock = (lines, x, middle) =>
   lines.map(({ text, ...style }, i) => mark('text', { x, y: middle + 4 + lineHeight * (i - (lines.length - 1) / 2), ...style }, text));
 
 /** @param {ScorecardCell} cell @param {number} x @param {number} y of its center @param {Theme} theme */
-function signOf({ state, applicable = true }, x, y, theme) {
-  if (state === 'undecided') return mark('text', { x, y: y + 4, 'text-anchor': 'middle' }, '?');
-  const d = state === 'holds' && applicable ? 'm-4 0l3 3l5 -7' : state === 'fails' ? 'm-3.5 -3.5l7 7m0 -7l-7 7' : '';
+function signOf({ mark: state }, x, y, theme) {
+  const sign = { tight: '!', undecided: '?' }[String(state)];
+  if (sign) return mark('text', { class: state, x, y: y + 4, 'text-anchor': 'middle', 'font-weight': 600 }, sign);
+  const d = state === 'holds' ? 'm-4 0l3 3l5 -7' : state === 'fails' ? 'm-3.5 -3.5l7 7m0 -7l-7 7' : '';
   return d && mark('path', { class: state, d: `M${x.toFixed(1)} ${y}${d}`, fill: 'none', stroke: theme.ink, 'stroke-width': 1.5 });
 }
 
 /** @param {ScorecardCell} cell @param {{ x: number, y: number, width: number, height: number }} box @param {Theme} theme */
-function background({ state, text, reason }, { x, y, width, height }, theme) {
-  const [fill, opacity] = state === 'holds' ? [theme.series[2], 0.12] : state === 'fails' ? [theme.series[1], 0.32] : [theme.faint, 0.06];
+function background({ mark: state, text, reason }, { x, y, width, height }, theme) {
+  const colors = { holds: [theme.series[2], 0.12], tight: [theme.series[4], 0.3], fails: [theme.series[1], 0.32] };
+  const [fill, opacity] = colors[/** @type {keyof typeof colors} */ (state)] ?? [theme.faint, 0.06];
   return told(mark('rect', { x: x + 1, y: y + 1, width: width - 2, height: height - 2, fill, 'fill-opacity': opacity }), reason || text);
 }
 
@@ -103,7 +105,8 @@ function drawBand({ rows, columns, cellAt, left, widths: least }, band, { width,
 
 /** One column of a paper has room only for upright headings, and a number or a cross. @param {Grid} grid @param {View} view */
 function drawForPaper({ rows, columns, cellAt }, { width, theme, maxHeight = Infinity }) {
-  const briefText = (/** @type {ScorecardCell} */ { state, text }) => (state === 'holds' ? text.replace(/%$/, '') : '-');
+  const briefText = (/** @type {ScorecardCell} */ { state, mark: own, text }) =>
+    state === 'holds' ? (own === 'tight' ? '!' : '') + text.replace(/%$/, '') : '-';
   const minColumn = Math.max(18, ...rows.flatMap((_, r) => columns.map((_, c) => widthOfText(briefText(cellAt(r, c))) + 4)));
   const [maxColumn, minNames] = [minColumn + 24, 60];
   const widestName = Math.max(minNames, ...rows.map((row) => headingWidth(row, widthOfText)));

@@ -3,7 +3,7 @@
 /** @import { Figure, Scorecard, Section } from './types.js' */
 import { downloadButtons, figureElement } from './drawing.js';
 import { element } from './element.js';
-import { cellTimeline, legendOf, outcomeOf, roleOf, signedText, states, withConditions } from './scorecard.js';
+import { cellTimeline, legendOf, outcomeOf, roleOf, signedText, withConditions, wordOf } from './scorecard.js';
 import { smallPrint } from './table.js';
 
 /** @type {Record<string, number[] | undefined>} */
@@ -18,9 +18,9 @@ function cellButtons({ challenges, designs }, open) {
         'button',
         {
           type: 'button',
-          className: cell.state,
+          className: cell.mark,
           title: cell.reason,
-          ariaLabel: `${name}: ${cell.text}, ${states[cell.state].word} in ${cell.challenge}`,
+          ariaLabel: `${name}: ${cell.text}, ${wordOf(cell)} in ${cell.challenge}`,
           onclick: () => open(row, column),
           onkeydown: (/** @type {KeyboardEvent} */ event) => {
             const step = arrowSteps[event.key];

@@ -2,6 +2,7 @@
 import { figureElement } from './drawing.js';
 import { element } from './element.js';
 import { aboutFigure, figuresOf } from './figures.js';
+import { factList, findingsElement } from './findings.js';
 import { assumptionTables, recordOf, resultsTable } from './record.js';
 import { failureTables, measurementTables } from './scorecard.js';
 import { scorecardElement } from './scorecard_element.js';
@@ -85,15 +86,6 @@ function missing({ points }) {
   return element('p', { className: 'source' }, text);
 }
 
-function factList(facts, className) {
-  if (facts.length === 0) return null;
-  return element(
-    'dl',
-    { className },
-    facts.map(({ label, text }) => [element('dt', {}, label || 'Note'), element('dd', {}, unbroken(text))]),
-  );
-}
-
 /** The verdict, what supports it, and what the config's own answer adds. */
 function answerOf({ verdicts, facts, authored }, failed) {
   return element(
@@ -154,13 +146,14 @@ export function sectionElement(section, { heading, brief = false }) {
         answerOf(record, failed || cards.some((card) => card.result === 'none_holds')),
         failed && expectations(section),
         opensWithChart && grid(first),
+        cards.length > 0 && findingsElement(record.findings),
         scorecards.map((card) => card.made),
         factList(record.setup, 'facts setup'),
         warnings(record.warnings),
         todayElement(section),
         published(section),
         section.published && hasTables ? folded('Results', [], tables) : tables,
-        !sliders && smallPrint(record.equal),
+        cards.length === 0 && findingsElement(record.findings),
         sliders ? sliders.made : !opensWithChart && grid(first),
       ),
       details.length > 0 &&

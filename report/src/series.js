@@ -1,5 +1,4 @@
-// What figures of Vega-Lite have in common: readable names, colours, legends, bars, zooming.
-import { brokenLabels, widthOfText } from './style.js';
+// What figures of Vega-Lite have in common: readable names, and zooming.
 
 /** A point in a sentence: "with ring", but "at 3h". */
 export const withPoint = (name) => (/^(at|by|without) /.test(name) ? name : `with ${name}`);
@@ -78,23 +77,13 @@ export function readableSection(section) {
     metrics: Object.fromEntries(
       Object.entries(p.metrics).map(([pointer, figure]) => [
         pointer,
-        alike.includes(pointer)
-          ? { ...figure, letters: '', alike: true }
-          : { ...figure, ...(section.ranking && { letters: '' }) },
+        alike.includes(pointer) || section.ranking ? { ...figure, letters: '' } : figure,
       ]),
     ),
   }));
   const isMinimum = (m) => m.pointer === 'nodes' && points.some((p) => p.sized && !p.sized.estimate);
   const shown = section.metrics.filter((m) => !m.only_in_files).map((m) => (isMinimum(m) ? { ...m, label: 'minimum nodes' } : m));
   return { ...section, points, metrics: distinctMetrics({ ...section, metrics: shown }), allMetrics: section.metrics };
-}
-
-/** A legend above the figure, with as many texts in a row as there is room for. */
-export function legendOf(texts, width) {
-  const widest = Math.max(...texts.map((text) => widthOfText(text))) + 30;
-  const columns = Math.max(1, Math.min(6, Math.floor((width - 60) / widest)));
-  const { expression } = brokenLabels(texts, width - 100);
-  return { orient: 'top', columns, labelLimit: width - 90, titleLimit: width - 60, ...expression };
 }
 
 /** Lets readers zoom along the x axis while they hold shift. Without shift the page scrolls. */

@@ -132,23 +132,3 @@ export function wrapped(text, width, size) {
   }
   return lines;
 }
-
-/**
- * Labels of Vega-Lite that break between words instead of being cut. All have as many lines as the
- * longest, with empty ones before the text if `last` says that it should end at the last line.
- */
-export function brokenLabels(texts, width, { size = 12, last = false } = {}) {
-  const lines = new Map(
-    [...new Set(texts)].map((text) => [text, wrapped(String(text), width, size)]),
-  );
-  const most = Math.max(1, ...[...lines.values()].map((l) => l.length));
-  if (most === 1) return { most, expression: {} };
-  const filled = [...lines].map(([text, l]) => [
-    text,
-    last ? [...Array(most - l.length).fill(''), ...l] : l,
-  ]);
-  return {
-    most,
-    expression: { labelExpr: `${JSON.stringify(Object.fromEntries(filled))}[datum.label]` },
-  };
-}

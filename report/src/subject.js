@@ -28,6 +28,9 @@ export function metricsByAnswer({ metrics, points, answer, ranking }) {
   };
 }
 
+/** Whether the designs are ranked by their recovery from events. */
+export const isTimeline = ({ ranking }) => ranking?.metric === '/metrics/recovery/time_s';
+
 /** The metrics that read the same at all of several points. */
 export function equalMetrics({ metrics, points }) {
   if (points.length < 2) return [];

@@ -1,21 +1,22 @@
-// Shows throughput, p99 latency, failures, the most loaded node, cache hits and rebalancing over
-// the time of a run. Events of the cluster stand above.
+// Shows p99 latency, errors, demand, backlogs, throughput, cache hits and rebalancing over the time of a
+// run, with a line for each design. Events of the cluster stand above. Users' names are data, and never part of
+// an expression or a field's title, which Vega would parse.
 import { howMany, looksOf, marked, someOf } from './designs.js';
+import { atClock, eventStrips, mostEvents, time } from './event_strip.js';
 import { roundTicks } from './line_chart.js';
-import { legendOf, zoom } from './series.js';
-import { widthOfText } from './style.js';
-import { clockOf, logTicks, numberOf, unitOf } from './units.js';
+import { zoom } from './series.js';
+import { widthOfText, wrapped } from './style.js';
+import { clockOf, logTicks, numberOf, readable, unitOf } from './units.js';
 
 const mostPoints = 8;
-const mostEvents = 24;
 const fewestIntervals = 5;
 
 const percent = (fraction) => (fraction === null ? null : 100 * fraction);
 
 /** The rates and the p99 in each interval of a point, or of a run's metrics. */
 export function timelineRows({ timeline: t, challenge }) {
-  // A challenge's window may end within the last interval.
-  const left = (i) => challenge?.window_end_s - t.start_s[i];
+  // A challenge's window, or a run that ends when its events have settled, may end within the last interval.
+  const left = (i) => (challenge?.window_end_s ?? t.end_s) - t.start_s[i];
   const length = (i) => (i === t.start_s.length - 1 && left(i) > 0 ? Math.min(left(i), t.interval_s) : t.interval_s);
   // Over 1% of unfinished requests hide an interval's throughput, and its errors if they hide its p99 too.
   const isOpen = (i) => 99 * t.unfinished?.[i] > t.completed[i] + t.failed[i];
@@ -26,11 +27,48 @@ export function timelineRows({ timeline: t, challenge }) {
     failed_per_s: isOpen(i) && t.p99_us[i] === null ? NaN : t.failed[i] / length(i),
     ...(t.max_utilisation && { max_cpu_percent: percent(t.max_utilisation[i]) }),
     ...(t.moved_bytes && { moved_mb_per_s: t.moved_bytes[i] / 1e6 / length(i) }),
+    ...(t.end_s && { in_flight: numberOf(t.in_flight[i]) }),
     ...(t.hit_ratio && { hit_percent: percent(t.hit_ratio[i]) }),
   }));
 }
 
-const rowsOf = (points) => points.flatMap((p) => timelineRows(p).map((row) => ({ ...marked(p), ...row })));
+/** The names of the backlogs that events have raised, with their units. */
+function backlogsOf(points) {
+  const all = points.flatMap((p) => p.effects ?? []).flatMap((effect) => effect.backlog ?? []);
+  return [...new Map(all.map(({ name, is_in_seconds }) => [name, is_in_seconds ? `${name} (s)` : name]))];
+}
+
+/** The demand of the events in an interval, as in their table, and the highest level of each backlog. */
+function effectsIn({ effects, timeline }, backlogs, from_s) {
+  if (!effects) return {};
+  const to_s = from_s + timeline.interval_s * 0.999;
+  const own = effects.filter(({ at_s = 0 }, i) => at_s < to_s && (effects[i + 1]?.at_s ?? Infinity) > from_s + 1e-9);
+  const highest = (values) => (values.length > 0 ? Math.max(...values) : null);
+  const levelsOf = ({ at_s, levels }) =>
+    levels.filter((_, i) => at_s[i] < to_s && (at_s[i + 1] ?? at_s[i] + 1e-9) > from_s).map(numberOf);
+  return {
+    demand_percent: percent(highest(own.map((e) => numberOf(e.demand_fraction)).filter(Number.isFinite))),
+    ...Object.fromEntries(
+      backlogs.map(([name], i) => [`backlog_${i}`, highest(own.flatMap(({ backlog }) => (backlog?.name === name ? levelsOf(backlog) : [])))]),
+    ),
+  };
+}
+
+function rowsOf(points) {
+  const backlogs = backlogsOf(points);
+  return points.flatMap((p) => timelineRows(p).map((row) => ({ ...marked(p), ...row, ...effectsIn(p, backlogs, row.start_s) })));
+}
+
+/** A point's events, under their names in the table of events if it has one. An event lasts until its end's row. */
+function markersOf({ effects, events = [] }) {
+  if (!effects) return events;
+  const named = effects.filter(({ name }) => name);
+  const endOf = ({ name, at_s }) => named.find((e) => e.name === `end of ${name}` && e.at_s > at_s);
+  const ends = named.map(endOf);
+  return named
+    .map(({ name, at_s }, i) => ({ text: name, at_s, for_s: (ends[i]?.at_s ?? at_s) - at_s }))
+    .filter((_, i) => !ends.includes(named[i]));
+}
 
 /**
  * The p99 of each interval. A run in samples knows none between these: there it is that of the last
@@ -52,14 +90,14 @@ function heldBetweenSamples(rows) {
 export function eventsOf(points) {
   const all = new Map();
   for (const p of points) {
-    for (const e of p.events) {
+    for (const e of markersOf(p)) {
       const same = ({ text, at_s }) => text === e.text && at_s === e.at_s;
-      const of = points.filter((other) => other.events.some(same)).map((other) => other.label);
+      const of = points.filter((other) => markersOf(other).some(same)).map((other) => other.label);
       all.set(`${e.text} ${e.at_s}`, { ...e, only: of.length < points.length && of.join(', ') });
     }
     // Each point moves data at its own times, so these would not fit all.
     if (points.length > 1) continue;
-    for (const m of p.moves) all.set(`moves ${m.at_s}`, { ...m, text: `rebalancing: ${m.text}` });
+    for (const m of p.moves ?? []) all.set(`moves ${m.at_s}`, { ...m, text: `rebalancing: ${m.text}` });
   }
   return [...all.values()].sort((a, b) => a.at_s - b.at_s);
 }
@@ -79,7 +117,7 @@ const challengeEvents = (points) =>
 
 /** Whether a run has anything to show over time: events, failures, or a throughput that changes. */
 function isEventful(point) {
-  if (point.challenge) return true;
+  if (point.challenge || point.effects) return true;
   const { completed, failed } = point.timeline;
   const inner = completed.slice(
     Math.ceil(completed.length / 10),
@@ -89,107 +127,15 @@ function isEventful(point) {
   return point.events.length > 0 || point.moves.length > 0 || failed.some((n) => n > 0) || changes;
 }
 
-const time = (end) => ({ type: 'quantitative', scale: { domain: [0, end], nice: false } });
-
-/** Events with their times in the unit that has this size in seconds. */
-export const atClock = (events, size) =>
-  events.map(({ text, only, at_s, for_s }) => ({ text, only, at: at_s / size, lasts: for_s / size }));
-
-/** Puts events into several rows, so that no text covers another. */
-function inLanes(events, end, width) {
-  const perPixel = end / width;
-  const taken = []; // for each row: the time until which it is taken
-  const room = (text) => (widthOfText(text) + 14) * perPixel;
-  return events.map(({ only, ...e }) => {
-    const whose = `${e.text} (${only})`;
-    if (only && room(whose) <= Math.max(e.at, end - e.at)) e.text = whose;
-    const until = Math.min(end, e.at + e.lasts);
-    const text = room(e.text);
-    const late = e.at + text > end; // there is no room for the text on the right
-    const [from, to] = late ? [e.at - text, until] : [e.at, Math.max(until, e.at + text)];
-    const free = taken.findIndex((t) => t <= from);
-    const lane = free < 0 ? taken.length : free;
-    taken[lane] = to;
-    return { ...e, until, late, lane };
-  });
-}
-
-/**
- * Shows events above another view with the same width and times; empty if there are no events. If
- * readers zoom into that view, whose times are in `field`, the events follow.
- */
-export function eventStrips(events, end, unit, width, theme, field) {
-  const named = inLanes(events.slice(0, mostEvents), end, width);
-  return named.length ? [eventStrip(named, end, unit, width, theme, field)] : [];
-}
-
-function eventStrip(events, end, unit, width, theme, field) {
-  const label = (late) => ({
-    transform: [{ filter: `datum.late === ${late}` }],
-    mark: {
-      type: 'text',
-      clip: true,
-      align: late ? 'right' : 'left',
-      dx: late ? -7 : 7,
-      dy: -10,
-      yOffset: 6,
-    },
-    encoding: { text: { field: 'text' } },
-  });
-  return {
-    width,
-    height: (Math.max(...events.map((e) => e.lane)) + 1) * 28,
-    data: { values: events.map((e) => ({ ...e, [field]: e.at })) },
-    encoding: {
-      x: { field, ...time(end), axis: null },
-      y: { field: 'lane', type: 'ordinal', axis: null },
-      tooltip: [
-        { field: 'text', title: 'event' },
-        { field: 'at', title: `from, ${unit}` },
-        { field: 'lasts', title: `duration, ${unit}` },
-      ],
-    },
-    layer: [
-      {
-        name: 'events',
-        mark: { type: 'bar', height: 5, opacity: 0.6, color: theme.faint, clip: true, yOffset: 6 },
-        encoding: { x2: { field: 'until' } },
-      },
-      {
-        mark: {
-          type: 'point',
-          clip: true,
-          yOffset: 6,
-          filled: true,
-          size: 50,
-          shape: 'triangle-right',
-          color: theme.ink,
-          opacity: 1,
-        },
-      },
-      label(false),
-      label(true),
-    ],
-  };
-}
-
-/**
- * Returns a row for each interval with the values of all points, for tooltips. A line has no marks
- * at which the mouse could point.
- */
+/** A tooltip for each interval, with the values of all points. A line has no marks at which the mouse could point. */
 function intervalsOf(rows, field, unit) {
-  const intervals = new Map();
-  const points = [...new Set(rows.map((r) => r.point))];
+  const lines = new Map();
   for (const row of rows) {
-    const interval = intervals.get(row.start) ?? { start: row.start };
-    interval[`of${points.indexOf(row.point)}`] = row[field];
-    intervals.set(row.start, interval);
+    const value = field === 'p99' && row.p99_us === Infinity ? Infinity : numberOf(row[field]);
+    const before = lines.get(row.start) ?? `from ${Number(row.start.toPrecision(6))} ${unit}`;
+    lines.set(row.start, `${before}\n${row.point}: ${readable(value)}`);
   }
-  const tooltip = [
-    { field: 'start', title: `from, ${unit}` },
-    ...points.map((point, i) => ({ field: `of${i}`, title: point, format: '.5~g' })),
-  ];
-  return { values: [...intervals.values()], tooltip };
+  return [...lines].map(([start, tooltip]) => ({ start, tooltip }));
 }
 
 /**
@@ -204,16 +150,23 @@ function toTheirEnds(rows, field, interval) {
   });
 }
 
-/** The look of each design: its colour and its dashes. */
+/** The look of each design, by its index: its colour and its dashes. The legend reads `designLabels`. */
 function seriesOf(section, points, { width, theme }) {
   const looks = looksOf(section, theme);
   const names = points.map((p) => p.design);
   const scale = (range) => ({
-    scale: { domain: names, range: names.map((name, i) => range(looks.get(name), i)) },
+    scale: { domain: [...names.keys()], range: names.map((name, i) => range(looks.get(name), i)) },
   });
-  const legend =
-    names.length > 1 ? { ...legendOf(names, width), symbolType: 'stroke', symbolSize: 300 } : null;
-  const of = { field: 'first', type: 'nominal', title: null, legend };
+  const widest = Math.max(...names.map((name) => widthOfText(name))) + 40;
+  const legend = names.length > 1 && {
+    orient: 'top',
+    columns: Math.max(1, Math.min(6, Math.floor((width - 60) / widest))),
+    labelLimit: width - 90,
+    labelExpr: 'designLabels[datum.value]',
+    symbolType: 'stroke',
+    symbolSize: 300,
+  };
+  const of = { field: 'series', type: 'nominal', title: null, legend: legend || null };
   return {
     detail: { field: 'point' },
     color: { ...of, ...scale((look) => look.colour) },
@@ -230,7 +183,7 @@ function latencyAxis(latencies, never) {
   const log = least > 0 && most > 15 * least;
   const top = log ? most * (most / least) ** 0.2 : most * 1.25;
   // The panel is low, so of many ticks only the powers of ten have room.
-  const ticks = log ? logTicks(least, most).filter((t) => most < 100 * least || Number.isInteger(Math.log10(t))) : [];
+  const ticks = log ? logTicks(least, most).filter((t) => most < 30 * least || Number.isInteger(Math.log10(t))) : [];
   const ofTop = (value, others) => ({ condition: { test: `datum.value > ${most * 1.2}`, value }, value: others });
   return {
     top,
@@ -242,9 +195,11 @@ function latencyAxis(latencies, never) {
     axis: {
       ...(log && { values: [...ticks, ...(never ? [top] : [])] }),
       ...(!log && never && { values: [...roundTicks(0, most, 3), top] }),
+      // Vega drops the values beyond this count, which would include the top.
+      ...((log || never) && { tickCount: ticks.length + 10 }),
       labelExpr: `datum.value > ${most * 1.2} ? 'unbounded' : format(datum.value, '~r')`,
       // The word is too wide for the axis, so it reaches into the panel, above the line.
-      ...(never && { labelAlign: ofTop('left', 'right'), labelBaseline: ofTop('bottom', 'middle') }),
+      ...(never && { labelOverlap: false, labelAlign: ofTop('left', 'right'), labelBaseline: ofTop('bottom', 'middle') }),
     },
   };
 }
@@ -253,7 +208,7 @@ function panel(
   series,
   rows,
   events,
-  { end, unit, windows },
+  { end, unit, windows, skipped },
   { field, title, height, last, scale, axis },
   { width, theme },
 ) {
@@ -269,7 +224,7 @@ function panel(
     },
   };
   const hovered = intervalsOf(rows, field, unit);
-  const interval = hovered.values[1].start - hovered.values[0].start;
+  const interval = hovered[1].start - hovered[0].start;
   return {
     width: width - 68,
     height,
@@ -281,7 +236,13 @@ function panel(
         encoding: { x: { field: 'start', ...time(end) }, x2: { field: 'until' } },
       })),
       {
-        data: { values: events },
+        data: { values: skipped },
+        name: `skipped_${field}`,
+        mark: { type: 'rect', color: theme.faint, opacity: 0.1, clip: true },
+        encoding: { x: { field: 'start', ...time(end) }, x2: { field: 'until' } },
+      },
+      {
+        data: { values: events.flatMap(({ at, lasts }) => [{ at }, ...(lasts > 0 && at + lasts < end ? [{ at: at + lasts }] : [])]) },
         mark: { type: 'rule', color: theme.faint, strokeDash: [3, 3] },
         encoding: { x: { field: 'at', ...time(end) } },
       },
@@ -306,12 +267,12 @@ function panel(
         },
       },
       {
-        data: { values: hovered.values.map((r) => ({ ...r, until: r.start + interval })) },
+        data: { values: hovered.map((r) => ({ ...r, until: r.start + interval })) },
         mark: { type: 'rect', opacity: 0 },
         encoding: {
           x: { field: 'start', ...time(end) },
           x2: { field: 'until' },
-          tooltip: hovered.tooltip,
+          tooltip: { field: 'tooltip' },
         },
       },
     ],
@@ -338,18 +299,25 @@ function spec(section, points, view) {
   const rows = all.map((r) => ({
     ...r,
     start: r.start_s / size,
+    series: points.findIndex((p) => p.design === r.first),
     p99: r.p99_us === Infinity ? top : Number.isFinite(r.p99_us) ? r.p99_us * factor : null,
   }));
   const events = atClock([...challengeEvents(points), ...eventsOf(points)], size);
   const windows = challenges.map((c) => ({ start: c.window_start_s / size, until: c.window_end_s / size }));
+  const skipped = points.flatMap((p) => (p.skipped?.from_s ?? []).map((from_s, i) => ({ start: from_s / size, until: p.skipped.to_s[i] / size })));
+  const fromZero = (field, least) => ({ domain: [0, 1.05 * Math.max(least, ...rows.map((r) => r[field] || 0))], nice: false });
+  const hasDemand = rows.some((r) => r.demand_percent > 0);
   const panels = [
-    { field: 'completed_per_s', title: 'successes (1/s)', height: 110 },
     ...(latencies.length
       ? [{ field: 'p99', title: `p99 latency (${unit})`, height: 130, ...latency }]
       : []),
-    ...(rows.some((r) => r.failed_per_s > 0)
-      ? [{ field: 'failed_per_s', title: 'errors (1/s)', height: 80 }]
+    ...(hasDemand || rows.some((r) => r.failed_per_s > 0)
+      ? [{ field: 'failed_per_s', title: 'errors (1/s)', height: 70, scale: fromZero('failed_per_s', 1) }]
       : []),
+    ...(hasDemand ? [{ field: 'demand_percent', title: 'demand (%)', height: 80, scale: fromZero('demand_percent', 100) }] : []),
+    ...(rows.some((r) => r.in_flight > 0) ? [{ field: 'in_flight', title: ['backlog (requests', 'in flight)'], height: 90 }] : []),
+    ...backlogsOf(points).map(([, title], i) => ({ field: `backlog_${i}`, title: wrapped(title, 96, 12), height: 90 })),
+    { field: 'completed_per_s', title: 'successes (1/s)', height: 90 },
     ...(rows.some((r) => r.max_cpu_percent > 0)
       ? [{ field: 'max_cpu_percent', title: 'max CPU (%)', height: 80, scale: { domain: [0, 102], nice: false } }]
       : []),
@@ -365,9 +333,12 @@ function spec(section, points, view) {
   return {
     vconcat: [
       ...strips,
-      ...panels.map((p) => panel(series, rows, events, { end, unit: clock, windows }, p, view)),
+      ...panels.map((p) => panel(series, rows, events, { end, unit: clock, windows, skipped }, p, view)),
     ],
-    params: [{ ...zoom, views: [...strips.map(() => 'events'), ...panels.map((p) => p.field)] }],
+    params: [
+      { ...zoom, views: [...strips.map(() => 'events'), ...panels.map((p) => p.field)] },
+      { name: 'designLabels', value: points.map((p) => wrapped(p.design, view.width - 100, 12)) },
+    ],
     spacing: 14,
   };
 }
@@ -382,10 +353,15 @@ export function timeline(section) {
   const labeled = mostEvents - challengeEvents(points).length;
   const notes = [
     challengesOf(points).length > 0 && 'A design must hold in the shaded window.',
-    measured((us, { completed, unfinished }, i) => us === null && completed[i] > 0 && !unfinished?.[i]) &&
-      'The run is sampled; p99 holds its last value between samples.',
+    points.some((p) => p.skipped)
+      ? 'Gray stretches were skipped as steady, darker ones for several designs; their values are extrapolated.'
+      : measured((us, { completed, unfinished }, i) => us === null && completed[i] > 0 && !unfinished?.[i]) &&
+        'The run is sampled; p99 holds its last value between samples.',
+    points.some((p) => p.effects) &&
+      'Demand is that of each event’s row in the table.',
+    backlogsOf(points).length > 0 && 'A backlog of background work is drawn only where that table lists it.',
     measured((us) => us === 'Infinity') && '“Unbounded” means that more than 1% of the requests failed.',
-    eventsOf(points).length > 0 &&
+    challengesOf(points).length + eventsOf(points).length > 0 &&
       'Requests count where they start; a line ends where too many of them were unfinished.',
     section.points.some((p) => p.runs > 1) && 'Each design’s first seed is shown.',
     howMany(points, timed).trim(),

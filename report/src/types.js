@@ -10,6 +10,7 @@
  * @typedef {{ caption: string, columns: Column[], rows: Cell[][], note?: string }} Table
  * @typedef {{ columns: Column[], rows: string[][] }} TerminalTable
  * @typedef {{ label: string, text: string }} Fact
+ * @typedef {{ table?: TerminalTable, label?: string, text?: string }} Finding
  */
 
 /**
@@ -32,8 +33,9 @@
 
 /**
  * See sim/tools/output/scorecard_text.h. Only a cell with a result has the optional members.
+ * @typedef {'holds' | 'tight' | 'fails' | 'undecided' | 'none'} CellMark
  * @typedef {{ challenge: string, state: 'holds' | 'fails' | 'undecided' | 'skipped' | 'no_result', text: string, reason: string,
- *   applicable?: boolean,
+ *   mark: CellMark, applicable?: boolean,
  *   point?: number, file?: string, seed?: number, seeds?: number, failed_seeds?: number, utilization?: number | null,
  *   resource?: string, errors?: number | null, errors_before?: number | null, demand?: number | null, values?: string }} ScorecardCell
  * @typedef {{ text: string, set?: string }} Strength
@@ -97,8 +99,8 @@
  * @property {string} [source]
  * @property {string} answer
  * @property {{ passed: boolean, text: string }[]} expect
- * @property {{ setting: string, text: string, point?: Object<string, unknown> }[]} warnings
- * @property {{ of?: string, simulated?: string, assumed?: string, assumptions?: { topic: string, values: string[] }[], failure?: string, plan?: string }} [setup]
+ * @property {{ setting: string, text: string, at?: string }[]} warnings
+ * @property {{ of?: string, simulated?: string, given?: string, assumed?: string, assumptions?: { topic: string, values: string[] }[], failure?: string, plan?: string }} [setup]
  * @property {{ pointer: string, title: string }[]} settings
  * @property {Metric[]} metrics
  * @property {Point[]} points
@@ -106,7 +108,7 @@
  * @property {Decision} [decision]
  * @property {Scorecard[]} [scorecards]
  * @property {string[]} [facts] what the answer of a single run omits
- * @property {TerminalTable} [event_effects]
+ * @property {Finding[]} [findings] what the terminal prints besides the decision
  * @property {Sharding} [sharding]
  * @property {Omission[]} [not_modeled]
  * @property {SweepChart[]} [chosen] the charts that the user asked for

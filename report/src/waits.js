@@ -3,7 +3,6 @@
 // no end, and says so.
 import { barChart } from './bar_chart.js';
 import { howMany, marked, someOf } from './designs.js';
-import { withPoint } from './series.js';
 import { colourKey, stacked } from './svg.js';
 import { numberOf, readable, unitOf } from './units.js';
 
@@ -42,24 +41,6 @@ function rowsOf(points) {
 
 const whole = (rows, point) =>
   rows.filter((r) => r.point === point).reduce((sum, r) => sum + r.mean_us, 0);
-
-function noteOf(bars) {
-  const lost = bars.filter((r) => r.what === never).map((r) => r.point);
-  const rows = bars.filter((r) => r.what !== never);
-  const points = [...new Set(rows.map((r) => r.point))];
-  const slowest = points.reduce((a, b) => (whole(rows, b) > whole(rows, a) ? b : a));
-  const all = whole(rows, slowest);
-  const most = rows
-    .filter((r) => r.point === slowest)
-    .reduce((a, b) => (b.mean_us > a.mean_us ? b : a));
-  const { unit, factor } = unitOf('microseconds', all);
-  const where = points.length + lost.length > 1 ? ` ${withPoint(slowest)}` : '';
-  const without =
-    lost.length > 0
-      ? `With ${lost.join(' and ')}, more than 1% of the requests never completed. `
-      : '';
-  return `${without}Mean latency of the slowest 1% of the requests: ${readable(all * factor, unit)}${where}, ${Math.round((100 * most.mean_us) / all)}% of it from ${labelOf(most.what)}.`;
-}
 
 function draw(rows, view) {
   const { theme, width } = view;
@@ -111,7 +92,7 @@ export function waits(section) {
       id: 'slowest',
       title: 'Tail latency breakdown',
       note:
-        noteOf(rows) +
+        'What the slowest 1% of the requests waited for, on average.' +
         (section.points.some((p) => p.runs > 1) ? ' Each design’s first seed is shown.' : '') +
         howMany(points, all),
       rows: rows.map(({ point, what, mean_us }) => ({ point, waited_for: what, mean_us })),

@@ -4,7 +4,7 @@ import { distinct, isRate, looksOf, moveTogether, swept } from './designs.js';
 import { withFlag } from './series.js';
 import { colourKey, drawing, mark, placed, stacked, told } from './svg.js';
 import { widthOfText } from './style.js';
-import { labelOf, numberOf, wordsOf } from './units.js';
+import { labelOf, wordsOf } from './units.js';
 
 const high = 34;
 
@@ -97,25 +97,6 @@ function rankedFirst(points, metric) {
   return { best: best.design, text: withFlag(text, best.standing), surely: best.standing.wins };
 }
 
-/** The same for data without a ranking, such as that of `breakeven`. */
-function bestOf(points, metric) {
-  const sign = metric.more_is_better ? -1 : 1;
-  const known = points
-    .map((p) => ({ name: p.design, figure: p.metrics[metric.pointer] }))
-    .filter(({ figure }) => figure && !Number.isNaN(numberOf(figure.value)))
-    .sort((a, b) => sign * (numberOf(a.figure.value) - numberOf(b.figure.value)));
-  const [best, second] = known;
-  if (!best) return undefined;
-  // The best one surely wins if its confidence interval does not touch that of the second. A single
-  // run has no interval.
-  const apart = second && Math.abs(numberOf(second.figure.value) - numberOf(best.figure.value));
-  const surely = !second || apart > numberOf(best.figure.within) + numberOf(second.figure.within);
-  return { best: best.name, text: best.figure.text, surely };
-}
-
-/** Whether a point keeps to the config's objective; if there is none, whether hardly any request fails. */
-const holds = (point) => point.holds ?? !(point.never > 0.01);
-
 export function winners(section) {
   const axes = axesOf(section);
   const places = axes ? placesOf(section, axes) : [];
@@ -126,7 +107,8 @@ export function winners(section) {
     ? (section.metrics.find(({ pointer }) => pointer === section.objective?.[0].metric) ??
       section.metrics.find(({ pointer }) => /latency_us\/p99$/.test(pointer)))
     : section.metrics[0];
-  if (!metric || (alone && !axes.some(isRate))) return [];
+  const isJudged = alone ? axes.some(isRate) && section.points.every((p) => 'holds' in p) : ranked;
+  if (!metric || !isJudged) return [];
   const names = axes.map(
     (axis) =>
       new Map(
@@ -139,17 +121,13 @@ export function winners(section) {
   const what = labelOf(metric);
   const objective =
     section.objective?.map(({ text }) => text).join(', ') ??
-    'errors < 1%, since the config sets no `objective`';
-  const cells = places.flatMap(({ at, points }) => {
-    const cell = alone
-      ? {
-          best: '',
-          text: points[0].metrics[metric.pointer]?.text ?? '-',
-          surely: holds(points[0]),
-        }
-      : (ranked ? rankedFirst : bestOf)(points, metric);
-    return cell ? [{ at, ...cell }] : [];
-  });
+    'none, so only errors and overload count';
+  const cells = places.map(({ at, points }) => ({
+    at,
+    ...(alone
+      ? { best: '', text: points[0].metrics[metric.pointer]?.text ?? '-', surely: points[0].holds }
+      : rankedFirst(points, metric)),
+  }));
   return [
     {
       id: alone ? 'objective' : 'winners',

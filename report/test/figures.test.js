@@ -54,14 +54,12 @@ test('letters stand only where some points differ', () => {
     readableSection(sectionOf(points)).points.map((p) => p.metrics[pointer].letters);
   assert.deepEqual(lettersOf({ a: [1, 'a'], b: [1.1, 'a'] }), ['', '']);
   assert.deepEqual(lettersOf({ a: [1, 'a'], b: [1.1, 'ab'], c: [3, 'b'] }), ['a', 'ab', 'b']);
-  const [figure] = comparisons(readableSection(sectionOf({ a: [1, 'a'], b: [1.1, 'a'] })));
-  assert.match(figure.note, /No significant difference/);
 });
 
-test('who can’t see the bars hears which are the least and the most', () => {
+test('who can’t see the bars hears their values, and the note has none of its own', () => {
   const [figure] = comparisons(readableSection(sectionOf({ a: [1, 'a'], b: [3, 'b'] })));
-  assert.equal(figure.note, 'The highest value (b) is 3x the lowest (a).');
-  assert.match(figure.spoken, /Lowest with a: 1 ± 0.1. Highest with b: 3 ± 0.1/);
+  assert.doesNotMatch(figure.note, /\d/);
+  assert.match(figure.spoken, /a: 1 ± 0.1 a; b: 3 ± 0.1 b/);
 });
 
 test('of thousands of nodes the hottest has its own load, not that of its quantile', () => {
@@ -81,10 +79,13 @@ test('the note on the load by node has the imbalance of the tables, without idle
   assert.doesNotMatch(note, /3.08/);
 });
 
-test('a bar that ends before the least that had to move is explained', () => {
-  const moved = (over_all) => ({ label: 'a', names: ['a'], moved: { over_all, least: 0.5 } });
-  assert.match(moves({ points: [moved(0.4)] })[0].note, /too little data to balance the nodes/);
-  assert.doesNotMatch(moves({ points: [moved(0.5)] })[0].note, /too little/);
+test('the bar of an unfinished move tells the planned share from the part that has moved', () => {
+  const moved = { over_all: 0.5, least: 0.5, unfinished: { sent_fraction: 0.2, text: '1 GiB of 5 GiB' } };
+  const points = [{ label: 'a', design: 'a', names: ['a'], moved }];
+  const [figure] = moves({ points });
+  const [sent, left] = [...svgText(figure.draw(view)).matchAll(/<rect [^>]*width="([\d.]+)"/g)].map((m) => Number(m[1]));
+  assert.ok(Math.abs(sent / (sent + left) - 0.2) < 0.001);
+  assert.ok(figure.note.includes(moved.unfinished.text));
 });
 
 /** A sweep over strategies, skews and sizes. */
@@ -234,12 +235,12 @@ test('the ranked metric comes first under its label, with flags and without lett
     flags: ['misses SLO', ''],
   };
   const [figure] = figuresOf(readableSection(section));
-  assert.deepEqual([figure.title, figure.note], ['p99', 'Lower is better. The highest value (a) is 2.25x the lowest (b).']);
+  assert.deepEqual([figure.title, figure.note], ['p99', 'Lower is better.']);
   const drawn = svgText(figure.draw(view));
   for (const text of ['a (misses SLO)', 'b', '9us', '4us']) assert.ok(drawn.includes(`>${text}<`), text);
 });
 
-test('the map of winners follows the ranking, and compares means only without one', () => {
+test('the map of winners follows the ranking, and there is none without one', () => {
   // Each cell of skew and size is a group: modulo has the lowest imbalance, but misses the SLO.
   const ranking = {
     metric: pointer,
@@ -250,12 +251,12 @@ test('the map of winners follows the ranking, and compares means only without on
     })),
     flags: grid.points.map((_, i) => (i < 6 ? 'misses SLO' : '')),
   };
-  const cells = (section) => figuresOf(readableSection(section)).find((f) => f.id === 'winners').rows;
+  const cells = (section) => figuresOf(readableSection(section)).find((f) => f.id === 'winners')?.rows;
   assert.deepEqual(
     cells({ ...grid, ranking }).map(({ best, surely }) => [best, surely]),
     [['ring', false], ...Array(5).fill(['ring', true])],
   );
-  assert.ok(cells(grid).every(({ best }) => best === 'modulo'));
+  assert.equal(cells(grid), undefined);
 });
 
 test('the capacity of a single design has a bar', () => {

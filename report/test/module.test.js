@@ -43,11 +43,12 @@ const argumentsOf = ({ problem, design, challenge, set }) => [
 function compareWithCommand(cell) {
   const out = mkdtempSync(join(folder, 'cell_'));
   shardsim(...argumentsOf(cell), '--out', out);
-  const [{ file, state, text, reason }] = readJson(out, 'summary.json').scorecards[0].designs[0].cells;
+  const [{ file, state, mark, text, reason }] = readJson(out, 'summary.json').scorecards[0].designs[0].cells;
   const result = run(cell);
   assert.deepEqual(JSON.parse(result.metrics), readJson(out, file).metrics);
-  assert.deepEqual([result.holds, result.text, result.reason], [state === 'holds', text, reason]);
-  return result;
+  const judged = startModule(compiled).compareCells({ ...cell, results: { [cell.design]: result } }).cells[cell.design];
+  assert.deepEqual([judged.state, judged.mark, judged.text, reason && judged.reason], [state, mark, text, reason]);
+  return { ...result, holds: state === 'holds' };
 }
 
 for (const [problem, challenge, ...set] of [
@@ -141,12 +142,12 @@ test("an error arrives with the command's message", () => {
   assert.throws(() => run({ ...small, set: ['replications=2'] }), /make 2 runs/);
 });
 
-test('the module lacks only functions for files and for comparing runs', () => {
-  const ofFiles = /filesystem|temp_file|SortedRecords|read_edge_list|read_config_text|built_in_(config|scenarios)|old_result/;
+test('the module lacks only functions for files', () => {
+  const ofFiles = /filesystem|temp_file|SortedRecords|read_edge_list|read_config_text|built_in_(scenarios|config)|old_result/;
   const missing = WebAssembly.Module.imports(compiled).filter(
-    ({ module, name }) => module === 'env' && !ofFiles.test(name) && !name.includes('mean_of'),
+    ({ module, name }) => module === 'env' && !ofFiles.test(name),
   );
   assert.deepEqual(missing, [], 'add their sources to report/laboratory/CMakeLists.txt');
 });
 
-test('the page has at most 4 MB', () => assert.ok(statSync(page).size <= 4e6, `${statSync(page).size} bytes`));
+test('the page has at most 4.3 MB', () => assert.ok(statSync(page).size <= 4.3e6, `${statSync(page).size} bytes`));

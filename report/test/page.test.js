@@ -95,7 +95,7 @@ test('the page opens with the terminal’s verdict, the setup, the table and one
   const cells = await texts('.details td');
   assert.ok(summary.setup.assumptions.length > 0);
   for (const { values } of summary.setup.assumptions) assert.ok(cells.includes(values.join(', ')), values[0]);
-  assert.deepEqual(await texts('.record tbody td'), summary.decision.designs.rows.flat());
+  assert.deepEqual(await texts('.record tbody td'), [summary.decision.designs, summary.findings[0].table].flatMap((t) => t.rows.flat()));
   assert.deepEqual(await texts('.record figure h3'), [summary.decision.finding]);
   const titles = await texts('figure h3');
   assert.equal(new Set(titles).size, titles.length);

@@ -54,7 +54,7 @@ test('keys, load and salted load of each node come first, and then what moves', 
   const shown = (await told(page, 'keys_and_load')).map((text) => /: ([\d.]+%)/.exec(text)[1]);
   assert.deepEqual(shown, expected);
 
-  const moved = (await told(page, 'joins')).filter((text) => text.includes('move from'));
+  const moved = (await told(page, 'joins')).filter((text) => text.includes('moves from'));
   assert.equal(moved.length, strategies[0].add.moves.length + strategies[1].add.moves.length);
   assert.equal(strategies[1].add.moves.length, 6); // a ring moves keys to the new node alone
 });

@@ -70,6 +70,7 @@ const textsOf = (selector) => page.$$eval(selector, (all) => all.map((e) => e.te
 const textOf = async (selector) => (await textsOf(selector))[0];
 /** @param {string} selector */
 const countOf = async (selector) => (await textsOf(selector)).length;
+const marks = () => page.$$eval('.outcome', (all) => all.map((e) => e.classList[1]));
 const sliderValues = () => page.$$eval('.sliders input', (all) => all.filter((e) => e.type === 'text').map((e) => e.value));
 const fragment = () => page.evaluate(() => location.hash);
 /** @param {string} file */
@@ -104,14 +105,17 @@ async function compareWithCommand() {
   const out = mkdtempSync(join(folder, 'cells_'));
   const command = await textOf('.problem pre');
   execFileSync('sh', ['-c', `shardsim() { "$SHARDSIM" "$@" --quiet --jobs 1 --out '${out}'; }; ${command}`], { cwd: folder });
-  const { designs } = readJson(join(out, 'summary.json')).scorecards[0];
+  const { designs, verdict } = readJson(join(out, 'summary.json')).scorecards[0];
+  assert.equal(await textOf('.verdict'), `${verdict[0]}.`);
   const results = [];
   for (const [side, name] of (await textsOf('.designs option:checked')).entries()) {
     const [cell] = designs.find((/** @type {{ name: string }} */ design) => design.name === name).cells;
     results.push(readJson(join(out, cell.file)));
     assert.deepEqual(readJson(await download('metrics', side)), results[side].metrics, `${name}: ${command}`);
     const outcome = (await textsOf('.outcome'))[side].toLowerCase();
-    for (const part of [cell.state, cell.text, cell.reason]) assert.ok(outcome.includes(part.toLowerCase()), `${part} in ${outcome}`);
+    for (const part of cell.mark === 'none' ? ['does not apply'] : [cell.mark, cell.text, cell.reason]) {
+      assert.ok(outcome.includes(part.toLowerCase()), `${part} in ${outcome}`);
+    }
   }
   return results;
 }
@@ -131,7 +135,8 @@ const problems = {
 for (const [problem, { long, skew }] of Object.entries(problems)) {
   test(`${problem}: in the example one design fails and one holds, with the command’s metrics`, async () => {
     await visit(`#problem=${problem}`);
-    assert.match(await textOf('.verdict'), /^In “.+”, “.+” fails and “.+” holds\.$/);
+    assert.deepEqual(await marks(), ['fails', 'holds']);
+    assert.equal((await textsOf('.descriptions p')).filter((text) => /\w+ .*\.$/.test(text)).length, 2);
     const [{ config, metrics }] = await compareWithCommand();
     const { keys, arrivals } = config.workload;
     const load = problem === 'time_series' ? keys.count : Number(arrivals.rate.replace('k', 'e3').replace('/s', ''));
@@ -162,7 +167,7 @@ test('a weaker challenge or more cores save the simple design, as in the command
   await finished();
   assert.equal(await textOf('.strength p'), 'The largest customer has 15% of the requests.');
   assert.match(await fragment(), /&huge_customers=15$/);
-  assert.match(await textOf('.verdict'), /both designs hold/);
+  assert.deepEqual(await marks(), ['holds', 'holds']);
   assert.equal((await compareWithCommand())[0].config.workload.keys.flash[0].share, 0.15);
   await type('Strength (%)', '100');
   assert.match(await textOf('.status'), /from 1 to 95/);
@@ -170,8 +175,39 @@ test('a weaker challenge or more cores save the simple design, as in the command
   await type('Cores per node', '2');
   await finished();
   assert.match(await textOf('.problem pre'), /'huge customers' --set cores=2$/);
-  assert.match(await textOf('.verdict'), /both designs hold/);
+  assert.deepEqual(await marks(), ['holds', 'holds']);
   await compareWithCommand();
+});
+
+test('a tight design has its own mark, and one with salts its trade-off', async () => {
+  await visit('#problem=orders&huge_customers=35');
+  assert.deepEqual(await marks(), ['tight', 'holds']);
+  await compareWithCommand();
+  await visit('#problem=time_series');
+  assert.match((await textsOf('.outcome'))[1], /salted writes must be mergeable/);
+});
+
+test('a reader builds a timeline and moves an event, and gets the command’s table and verdict', async () => {
+  await visit('#nodes=9&rate=2000');
+  for (const button of [1, 2, 3]) await press(`.steps > button:nth-of-type(${button})`, 'Enter');
+  await press('[aria-label="Event 2: Starts at (s)"]', 'ArrowLeft');
+  await finished();
+  const command = await textOf('.problem pre');
+  assert.match(command, / --at '2s: zone outage for 6s' --at '9s: join=10%' --at '12s: rate=2x for 2s' /);
+  execFileSync('sh', ['-c', `shardsim() { "$SHARDSIM" "$@" --quiet --jobs 1 --out timeline; }; ${command}`], { cwd: folder });
+  const { decision, findings, points } = readJson(join(folder, 'timeline/summary.json'));
+  assert.equal(await textOf('.verdict'), `${decision.verdicts[0]}.`);
+  assert.deepEqual(await textsOf('.findings td'), findings[0].table.rows.flat());
+  assert.deepEqual(readJson(await download('metrics', 0)), readJson(join(folder, 'timeline', points[0].file)).metrics);
+  await page.waitForSelector('.problem figure svg');
+  assert.ok((await textsOf('.problem figure text')).includes('join=10%'));
+  const shown = await textOf('.findings');
+  await open(await fragment());
+  await finished();
+  assert.equal(await textOf('.findings'), shown);
+  await press('[value=normal]', 'Space');
+  await finished();
+  assert.equal(await countOf('.event, .problem figure'), 0);
 });
 
 test('the strength slider follows the challenge', async () => {
@@ -189,7 +225,7 @@ test('the time slider shows the replicas of a key turn hot, a zone fail, and a n
   /** @type {[string, string, number, number][]} */
   const changes = [
     ['', '.hot', 0, 3],
-    [problems.kv_store.long, '.down', 0, 3],
+    ['challenge=zone+outage&nodes=9&rate=6000', '.down', 0, 3],
     ['problem=time_series&challenge=join&nodes=9&devices=8000', '.up', 9, 10],
   ];
   for (const [link, marks, atStart, atEnd] of changes) {
@@ -241,6 +277,8 @@ test('a bad link gets a message and the example, and its markup stays text', asy
     ...['problem', 'left', 'challenge', 'rate', 'time'].map((key) => [`${key}=${encodeURIComponent(markup)}`, `“${markup}”`]),
     [encodeURIComponent(markup), `no slider “${markup}”`],
     ['problem=constructor', 'no problem “constructor”'],
+    [`at=2s:+${encodeURIComponent(markup)}`, 'no event that the page offers'],
+    ['at=99s:+rate=2x', 'from 1 to 60'],
     ['nodes=2000', 'from 6 to 200'],
     ['nodes=30&nodes=12', '“nodes” is given twice'],
     ['zipf=', '“” is not a number'],
@@ -336,7 +374,7 @@ test('a run that exceeds its estimate stops at the limit, and its worker takes t
   assert.equal(await countOf('.nodes svg[aria-hidden]'), 1);
   await press('[value=normal]', 'Space');
   await finished();
-  assert.equal(await textOf('.verdict'), 'Under normal load, both designs hold.');
+  assert.deepEqual(await marks(), ['holds', 'holds']);
 });
 
 test('an old link opens the placements, and the browser’s history leads back to them', async () => {

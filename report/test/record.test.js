@@ -112,17 +112,12 @@ test('Markdown escapes markup in users’ text, and nothing else', () => {
   ]);
 });
 
-test('a metric that is equal for all designs has a sentence instead of a chart, and keeps its file', () => {
+test('a metric that is equal for all designs has no chart on the page, and keeps its file', () => {
   const section = sectionOf(['/name'], [['a'], ['b']], [cpu], { ranking: { metric: cpu.pointer } });
   for (const point of section.points) point.metrics[cpu.pointer] = { value: 0.5, letters: '', text: '50%' };
   const record = recordOf(section, figuresOf(section));
-  assert.deepEqual([record.equal, record.charts], ['Equal for all designs: max CPU (50%).', []]);
+  assert.deepEqual(record.charts, []);
   assert.deepEqual(figureFilesOf(section).map((f) => f.id), ['node_max']);
-});
-
-test('a large difference is not called insignificant only because its intervals are wide', () => {
-  const section = stored.find(({ name }) => name === 'live_and_batch');
-  assert.match(figuresOf(section)[0].note, /Lowest .* Highest /);
 });
 
 test('the Markdown of a schema is its whole record', () => {

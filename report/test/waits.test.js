@@ -29,8 +29,6 @@ const lengths = (points) => {
 test('a point whose requests never came back has the longest bar', () => {
   const { all, figure } = lengths([point('node', 0.086, 900), point('zone', 0.001, 30_000)]);
   assert.ok(all.node > all.zone, JSON.stringify(all));
-  assert.match(figure.note, /^With node, more than 1% of the requests never completed\. Mean latency/);
-  assert.match(figure.note, /30 ms with zone/);
   assert.deepEqual(figure.rows[0], {
     point: 'node',
     waited_for: 'an answer that never came',
@@ -41,7 +39,7 @@ test('a point whose requests never came back has the longest bar', () => {
 test('without such a point the bars are the times', () => {
   const { all, figure } = lengths([point('ring', 0, 2_000), point('jump', 0.01, 1_000)]);
   assert.ok(Math.abs(all.ring / all.jump - 2) < 0.01, JSON.stringify(all));
-  assert.match(figure.note, /^Mean latency/);
+  assert.deepEqual([...new Set(figure.rows.map((row) => row.point))], ['ring', 'jump']);
 });
 
 test('where nothing came back there is nothing to show', () => {

@@ -160,6 +160,7 @@ class ConfigRun {
     std::vector<RunRecord> runs;
     Assessment assessment;
     std::string authored;
+    RunDocumentOptions shown{.size_units = size_units_of(config_), .slo = slo};
     store.complete = [&](Result& finished) {
       progress.clear();
       runs.push_back({.point = config_.points[0].values,
@@ -175,8 +176,13 @@ class ConfigRun {
       finished.assessment = json_text(caveats_json(assessment));
       finished.warnings = assessment.warnings;
       finished.question = config_.question;
-      if (scenario.study() == nullptr)
-        finished.setup = json_text(setup_json(config_, runs[0].metrics));
+      shown.misses_slo = !meets_slo(slo, {.values = {}, .runs = {runs.data()}});
+      if (scenario.study() == nullptr) {
+        shown.bottleneck = bottleneck_of(finished.metrics, scenario);
+        nlohmann::ordered_json setup = setup_json(config_, runs[0].metrics);
+        setup["findings"] = run_document(finished, shown).findings_json();
+        finished.setup = json_text(setup);
+      }
       finished.expect = check_expectations(config_.expectations, runs);
       authored = config_.answer.filled(finished.expect, runs, kDefaultAlpha);
       finished.answer = authored.empty() ? run_summary_text(finished, slo) : authored;
@@ -199,12 +205,8 @@ class ConfigRun {
       terminal_.out << text;
     } else if (arguments_.plan_format.empty() ||
                !advisor::export_plan(terminal_, config_, arguments_.plan_format)) {
-      RunDocumentOptions shown{.utf8 = terminal_.utf8,
-                               .misses_slo = !meets_slo(slo, {.values = {}, .runs = {runs.data()}}),
-                               .size_units = size_units_of(config_),
-                               .slo = slo};
+      shown.utf8 = terminal_.utf8;
       if (!config_.points[0].closed_loop) shown.capacity = equivalent_capacity_command_line();
-      if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
       Document doc = scenario_setup_summary(config_, runs[0].metrics);
       doc.append(run_document(result, shown));
       if (result.summary) {

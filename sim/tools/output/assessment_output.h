@@ -26,7 +26,7 @@ Document caveats_document(const Assessment& assessment);
 /// The same beside an exported scorecard, whose verdict and price have the harms.
 Document scorecard_caveats_document(const Assessment& assessment);
 
-/// The member `assessment` of every JSON output, without the ranking; see docs/ranking.md.
+/// The member `assessment` of every JSON output, without the ranking; see docs/results.md.
 nlohmann::ordered_json caveats_json(const Assessment& assessment);
 /// The same with the metric, and each design's value, flag and outcome.
 nlohmann::ordered_json assessment_json(const Assessment& assessment);

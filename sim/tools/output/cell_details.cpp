@@ -206,13 +206,6 @@ class CellComparison {
 
 }  // namespace
 
-GridMark mark_of(const ScorecardCell& cell) {
-  if (cell.state == ScorecardCell::State::fails) return GridMark::fails;
-  if (cell.state == ScorecardCell::State::undecided) return GridMark::undecided;
-  if (!cell.holds()) return GridMark::none;
-  return cell.has_headroom() ? GridMark::holds : GridMark::tight;
-}
-
 GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell) {
   GridCell shown{.text = text.cell_text(cell),
                  .mark = cell.has_headroom() ? GridMark::none : mark_of(cell)};

@@ -11,7 +11,6 @@ namespace shardsim {
 class Scenario;
 class ScorecardText;
 
-GridMark mark_of(const ScorecardCell& cell);
 /// Its text for the terminal, with a mark unless it has headroom, and any resource but the CPU.
 GridCell marked_cell(const ScorecardText& text, const ScorecardCell& cell);
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "sim/cluster/key_names.h"
 
@@ -63,6 +64,21 @@ std::vector<std::string> Document::summary_lines(Verbosity level) const {
     lines.push_back(b.label.empty() ? b.text : b.label + ": " + b.text);
   }
   return lines;
+}
+
+nlohmann::ordered_json Document::findings_json() const {
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  for (const Block& b : blocks_) {
+    if (b.level == Verbosity::verbose || b.kind == Kind::warning) continue;
+    if (!b.table.rows.empty() && is_table_shown_in_format(b.formats, TableFormat::text)) {
+      all.push_back({{"table", data_table_json(b.table)}});
+    } else if (!b.label.empty()) {
+      all.push_back({{"label", b.label}, {"text", b.text}});
+    } else if (!b.text.empty()) {
+      all.push_back({{"text", b.text}});
+    }
+  }
+  return all;
 }
 
 std::vector<std::string> Document::warnings() const {

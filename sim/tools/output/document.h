@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -64,6 +65,9 @@ class Document {
   std::vector<std::string> warnings() const;
   /// The unwrapped text up to a level, without warnings; by default what --quiet prints.
   std::vector<std::string> summary_lines(Verbosity level = Verbosity::quiet) const;
+  /// What the terminal shows by default, without charts and warnings, for reports: a list of
+  /// {"text"}, {"label", "text"} and {"table"}. Its wording may change like the terminal's.
+  nlohmann::ordered_json findings_json() const;
 
  private:
   enum class Kind : std::uint8_t { title, text, note, verbatim, value, warning, table, chart, gap };

@@ -57,6 +57,8 @@ class FindingWriter {
     const auto has_winner = [](const Outcome& o) { return o.result == Contest::Result::winner; };
     std::ranges::stable_partition(outcomes, has_winner);
     std::string text = exclusions();
+    if (!std::ranges::contains(outcomes, r_.metric, &Outcome::metric))
+      text += "the " + ranked_label + " does not decide; ";
     const auto winners = static_cast<std::size_t>(std::ranges::count_if(outcomes, has_winner));
     // A winner is named once, before all its outcomes.
     for (auto next = outcomes.begin(); next != outcomes.end() && has_winner(*next);) {

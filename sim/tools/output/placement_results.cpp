@@ -8,6 +8,7 @@
 #include <numeric>
 
 #include "sim/config/readable.h"
+#include "sim/tools/output/salted_reads.h"
 #include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
@@ -93,12 +94,11 @@ double PlacementResults::max_load_of_salted_reads(const Strategy& strategy) cons
     weights.insert(weights.end(), group.value("count", std::size_t{1}), group.value("weight", 1.0));
   }
   weights.resize(shares.size(), 1);
-  // A salt gets 1/salts of its key's writes but all of its reads. Other keys count once.
-  const double salts = settings().at("salt").get<double>();
+  const std::vector<double> reads =
+      salted_read_shares(shares, salted_shares, settings().at("salt").get<double>());
   double max_load = 0;
-  for (std::size_t n = 0; n < shares.size(); ++n) {
-    max_load = std::max(max_load, (shares[n] + (salts - 1) * salted_shares[n]) / weights[n]);
-  }
+  for (std::size_t n = 0; n < reads.size(); ++n)
+    max_load = std::max(max_load, reads[n] / weights[n]);
   return max_load * std::accumulate(weights.begin(), weights.end(), 0.0);
 }
 

@@ -212,7 +212,7 @@ std::string placement_verdict_over_points(std::span<const PlacementPoint> points
     return fmt::format("{}", fmt::join(ends, "; "));
   };
   const std::string on_nodes =
-      is_swept ? "Of these" : fmt::format("On {:.0f} nodes", p.metrics["/metrics/nodes"]);
+      is_swept ? "In this sweep" : fmt::format("On {:.0f} nodes", p.metrics["/metrics/nodes"]);
   constexpr const char* kHasImbalance = "{} has an imbalance of {}";
   const auto has_salts = [](const PlacementPoint& point) {
     return point.seeds[0].has_salted_keys();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <span>
@@ -16,8 +17,8 @@
 #include "sim/tools/output/advisor_hooks.h"
 #include "sim/tools/output/chart_choice.h"
 #include "sim/tools/output/decision.h"
-#include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/related_results.h"
+#include "sim/tools/output/report_placement_sweep.h"
 #include "sim/tools/output/report_run.h"
 #include "sim/tools/output/report_scorecard.h"
 #include "sim/tools/output/report_section.h"
@@ -57,7 +58,7 @@ struct SectionRuns {
   /// Adds the runs of another single result.
   void merge(SectionRuns other) {
     summary.erase("facts");  // the ranking states the harms of all
-    summary.erase("event_effects");
+    summary.erase("findings");
     for (const char* list : {"warnings", "not_modeled"}) {
       for (const Json& entry : other.summary.value(list, Json::array())) {
         if (std::count(summary[list].begin(), summary[list].end(), entry) == 0)
@@ -234,6 +235,11 @@ Result result_of_stored(const StoredResults& stored) {
   Result result;
   result.config = json_text(json.at("config"));
   result.metrics = stored.metrics;
+  result.max_throughputs = stored.runs[0].max_throughputs;
+  result.throughput = stored.runs[0].throughput;
+  result.summary = stored.runs[0].summary;
+  if (json.contains("given"))
+    result.given = std::make_shared<const std::string>(json_text(json["given"]));
   if (json.contains("sampling")) result.sampling = json_text(json["sampling"]);
   for (const Json& v : json.at("expect")) {
     result.expect.push_back({v.at("metric").get<std::string>(), v.at("text").get<std::string>(),
@@ -261,6 +267,19 @@ Json answer_and_facts(const StoredResults& stored) {
   });
   if (facts.empty()) return {{"answer", answer}};
   return {{"answer", answer}, {"facts", facts}};
+}
+
+/// The tables and values that the terminal prints of a single result. None of a lab study that
+/// compares no placements, or if an old result lacks their metrics. A run of a sweep stores none,
+/// so they are derived, without the bottleneck.
+Json findings_of(const StoredResults& stored, std::span<const Expectation> slo) try {
+  if (const auto own = "/run/setup/findings"_json_pointer; stored.json->contains(own))
+    return stored.json->at(own);
+  const Result result = result_of_stored(stored);
+  if (is_study_result(result) && placement_verdict(result).empty()) return Json::array();
+  return run_document(result, {.slo = slo}).findings_json();
+} catch (const nlohmann::json::exception&) {
+  return Json::array();
 }
 
 /// The settings in which flattened configs differ. Nullopt if there are more than three, or if only
@@ -464,6 +483,7 @@ class ReportReader {
                            [&] { criteria.objective = read_objective(slo, folder, *registries_); });
     }
     SectionRuns section{*sweep.json};
+    std::vector<Result> studies;
     for (const RunRecord& run : sweep.runs) {
       if (!std::filesystem::path{run.file}.has_filename()) continue;  // the run failed
       read_or_record_error(run.file, [&] {
@@ -472,8 +492,13 @@ class ReportReader {
                               !std::ranges::contains(section.runs, run.point, &RunRecord::point);
         section.add(one, run.point,
                     is_drawn ? run_chart_data(one.metrics.json(), one.json->at("config")) : Json{});
+        if (metrics_.empty() && one.metrics.json().contains("strategies"))
+          studies.push_back(result_of_stored(one));
       });
     }
+    if (Json placements = placement_sweep_section(section.summary, section.runs, studies);
+        !placements.is_null())
+      return add_section(std::move(placements), folder);
     // A generated answer gives way to the ranking.
     if (!section.summary.contains("ranking")) {
       const std::string ranked = section.rank_and_summarize_designs(criteria);
@@ -508,9 +533,17 @@ class ReportReader {
     Json summary = answer_and_facts(result);
     const std::string answer = summary["answer"];
     summary["warnings"] = stored_warnings_json(*result.json);
+    const auto bounds = config.value("/recovery/slo"_json_pointer, std::vector<std::string>{});
+    const std::vector<Expectation> slo = registries_ == nullptr
+                                             ? std::vector<Expectation>{}
+                                             : read_objective(bounds, result.path, *registries_);
+    if (Json findings = findings_of(result, slo); !findings.empty())
+      summary["findings"] = std::move(findings);
     for (const char* name : {"name", "question", "expect"}) summary[name] = result.json->at(name);
-    if (const auto setup = "/run/setup"_json_pointer; result.json->contains(setup))
+    if (const auto setup = "/run/setup"_json_pointer; result.json->contains(setup)) {
       summary["setup"] = result.json->at(setup);
+      if (summary["setup"].is_object()) summary["setup"].erase("findings");
+    }
     if (const StudiedStrategies study = compared_placements(metrics, config); !study.runs.empty()) {
       summary["compared"] = compared_json(study.runs, placement_metrics(), kDefaultAlpha);
       return add_section(report_section(summary, study.runs, study.shown), result.path);
@@ -518,8 +551,6 @@ class ReportReader {
     if (result.json->contains("not_modeled"))
       summary["not_modeled"] = result.json->at("not_modeled");
     Json charts = run_chart_data(metrics, config);
-    if (const RunEvents run = events_of(metrics); !run.events.empty())
-      summary["event_effects"] = data_table_json(event_table(&run));
     charts.update(placement_charts_if_single_strategy(metrics, config));
     SectionRuns single{.summary = std::move(summary), .answers = {answer}};
     single.add(result, {}, std::move(charts));

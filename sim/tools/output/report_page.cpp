@@ -17,7 +17,9 @@
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/output/advisor_hooks.h"
 #include "sim/tools/output/report_run.h"
+#include "sim/tools/output/report_scorecard.h"
 #include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/selection.h"
 
 namespace shardsim {
 
@@ -65,8 +67,19 @@ std::string read_report_asset(const std::filesystem::path& folder, const std::st
   return std::filesystem::exists(folder / name, unknown) ? read_entire_file(folder / name) : "";
 }
 
-/// Adds what data files do not store: the dimension of each metric, and the tables of a sharding
-/// plan.
+/// Names the point of each warning as the terminal does.
+void add_points_of_warnings(nlohmann::ordered_json& warnings) {
+  for (nlohmann::ordered_json& warning : warnings) {
+    const auto values = warning.value("point", nlohmann::ordered_json::object());
+    Selection point;
+    for (const auto& [setting, value] : values.items())
+      point.emplace_back(setting, json_text(value));
+    if (!point.empty()) warning["at"] = full_selection_text(point);
+  }
+}
+
+/// Adds what data files do not store: the dimension of each metric, the names of the warnings'
+/// points, the tables of a sharding plan, and what the files of earlier releases lack.
 std::string with_derived_members(const std::string& data) try {
   nlohmann::ordered_json report = nlohmann::ordered_json::parse(data);
   if (!report.contains("sections")) return data;
@@ -74,6 +87,12 @@ std::string with_derived_members(const std::string& data) try {
     for (nlohmann::ordered_json& metric : section.at("metrics")) {
       const std::string pointer = metric_pointer_for_first_strategy(metric.at("pointer"));
       metric["dimension"] = dimension_name(dimension_of_metric(pointer));
+    }
+    if (section.contains("warnings")) add_points_of_warnings(section["warnings"]);
+    if (section.contains("scorecards")) add_missing_marks(section["scorecards"]);
+    if (section.contains("event_effects")) {
+      nlohmann::ordered_json table{{"table", section["event_effects"]}};
+      section["findings"].push_back(std::move(table));
     }
     if (section.contains("sharding"))
       section["sharding"]["tables"] = advisor::report_tables(section["sharding"]);

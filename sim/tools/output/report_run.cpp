@@ -13,10 +13,12 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/config/json_text.h"
 #include "sim/config/parse_double.h"
+#include "sim/config/readable.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/output/event_markers.h"
 #include "sim/tools/results/bottleneck.h"
 #include "sim/tools/results/metric_labels.h"
+#include "sim/tools/results/metric_text.h"
 #include "sim/tools/results/metric_values.h"
 #include "sim/tools/results/selection.h"
 
@@ -158,6 +160,10 @@ Json timeline_chart_data(const Json& metrics) {
   for (const char* column : {"max_utilisation", "moved_bytes", "unfinished"}) {
     if (metrics.at("timeline").contains(column)) shown[column] = metrics.at("timeline")[column];
   }
+  if (!metrics.value("events", Json{}).empty() && !metrics.contains("challenge")) {
+    shown["in_flight"] = metrics["timeline"].at("in_flight");
+    shown["end_s"] = metrics.at("window").at("end_s");
+  }
   if (const Json& timeline = metrics.at("timeline"); timeline.contains("cache"))
     shown["hit_ratio"] = timeline["cache"].at("hit_ratio");
   return shown;
@@ -183,11 +189,40 @@ Json heat_map_chart_data(const Json& metrics) {
   return {{"column_s", column_s}, {"requests", sums}};
 }
 
-/// The data moved and its minimum, as shares of all replicas. Null without rebalancing.
-Json data_moved_chart_data(const MetricValues& run) {
+/// The data planned to move and its minimum, as shares of all replicas, and how much of an
+/// unfinished plan was sent. Null without rebalancing.
+Json data_moved_chart_data(const MetricValues& run, const Json& metrics) {
   if (!(run["/metrics/rebalance/count"] > 0)) return {};
-  return {{"over_all", json_of_number(run[kDataMoved])},
-          {"least", json_of_number(run["/metrics/rebalance/least_over_all"])}};
+  Json moved{{"over_all", json_of_number(run[kDataMoved])},
+             {"least", json_of_number(run["/metrics/rebalance/least_over_all"])}};
+  double planned = 0;
+  double sent = 0;
+  for (const Json& o : metrics.value("/rebalance/operations"_json_pointer, Json::array())) {
+    planned += o.value("planned_bytes", 0.0);
+    sent += o.value(o.value("finished", true) ? "planned_bytes" : "sent_bytes", 0.0);
+  }
+  if (sent < planned) {
+    moved["unfinished"] = {
+        {"sent_fraction", sent / planned},
+        {"text", fmt::format("{} of {} ({})", readable_bytes(sent), readable_bytes(planned),
+                             format_percent(sent / planned))}};
+  }
+  return moved;
+}
+
+/// Each row of the table of events, with its demand and its backlog over time.
+Json event_effects_chart_data(const Json& metrics) {
+  Json rows = Json::array();
+  const auto add = [&rows](const Json& event) {
+    Json& row = rows.emplace_back(Json::object());
+    for (const char* name : {"name", "at_s", "demand_fraction", "backlog"}) {
+      if (event.contains(name)) row[name] = event[name];
+    }
+  };
+  if (const auto before = "/recovery/before"_json_pointer; metrics.contains(before))
+    add(metrics[before]);
+  for (const Json& event : metrics.at("events")) add(event);
+  return rows;
 }
 
 Json rebalancing_markers(const Json& metrics) {
@@ -308,11 +343,16 @@ Json run_chart_data(const Json& metrics, const Json& config) {
   if (Json& parts = shown["slowest"]; parts.contains("lock") && parts["lock"] == 0)
     parts.erase("lock");
   shown["never"] = json_of_number(run[kErrorRate]);
-  shown["moved"] = data_moved_chart_data(run);
+  add("moved", "data moved", nullptr, [&] { return data_moved_chart_data(run, metrics); });
   add("events", "events", Json::array(), [&] { return config_event_markers(config); });
   add("moves", "rebalancing", Json::array(), [&] { return rebalancing_markers(metrics); });
-  if (metrics.contains("challenge"))
+  if (metrics.contains("challenge")) {
     add("challenge", "challenge", nullptr, [&] { return challenge_markers(metrics); });
+  } else if (!metrics.value("events", Json{}).empty()) {
+    add("effects", "events", nullptr, [&] { return event_effects_chart_data(metrics); });
+  }
+  if (const auto skipped = "/recovery/skipped"_json_pointer; metrics.contains(skipped))
+    shown["skipped"] = metrics[skipped];
   if (!missing.empty()) shown["missing"] = std::move(missing);
   return shown;
 }
@@ -358,10 +398,13 @@ std::string metric_pointer_for_first_strategy(const std::string& metric) {
   for (const std::string name : kStudyMetrics) {
     if (metric == kStrategiesPath + name) return kStrategiesPath + ("/0" + name);
   }
-  return metric;
+  const bool is_salted = metric == kSaltedWritesImbalance || metric == kSaltedReadsLoad;
+  return is_salted ? kStrategiesPath + std::string{"/0/salted_load/max_over_mean"} : metric;
 }
 
 std::string describe_study_metric(const std::string& metric) {
+  if (metric == kSaltedWritesImbalance) return "imbalance of salted writes";
+  if (metric == kSaltedReadsLoad) return "max load of salted reads over the unsalted mean";
   const std::string first = metric_pointer_for_first_strategy(metric);
   return first == metric ? "" : metric_name_without_array_index(first).substr(std::strlen("the "));
 }

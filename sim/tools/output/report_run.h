@@ -31,6 +31,11 @@ nlohmann::ordered_json node_load_chart_if_single_strategy(const nlohmann::ordere
 nlohmann::ordered_json placement_charts_if_single_strategy(const nlohmann::ordered_json& metrics,
                                                            const nlohmann::ordered_json& config);
 
+/// The further metrics of a sweep with salts.
+inline constexpr const char* kSaltedWritesImbalance =
+    "/metrics/strategies/salted_load/max_over_mean";
+inline constexpr const char* kSaltedReadsLoad = "/metrics/strategies/salted_reads/max_over_mean";
+
 /// The metrics that strategies are compared by, as JSON pointers without the strategy's index.
 std::vector<std::string> placement_metrics();
 /// Inserts the index 0 into one of placement_metrics(), which makes it a declared metric with a

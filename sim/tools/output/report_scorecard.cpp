@@ -11,6 +11,7 @@
 #include "sim/config/parse_double.h"
 #include "sim/metrics/resource_kinds.h"
 #include "sim/tools/output/data_table.h"
+#include "sim/tools/results/demand_text.h"
 #include "sim/tools/results/metric_text.h"
 
 namespace shardsim {
@@ -43,8 +44,20 @@ std::string scorecard_cell_values(const Json& cell) {
       resource_kind_named(cell.value(has_demand ? "demand_resource" : "resource", ""));
   return fmt::format("{} {} ({}); errors {} in the measurement interval, {} before it",
                      has_demand ? "demand" : "peak utilization",
-                     percent(has_demand ? "demand" : "utilization"),
+                     has_demand ? demand_text(number_of_json(cell.at("demand")).value_or(NAN))
+                                : percent("utilization"),
                      description_of(resource).label(), percent("errors"), percent("errors_before"));
+}
+
+/// Summaries of earlier releases have no marks.
+std::string stored_cell_mark(const Json& cell, const Json& card) {
+  if (cell.contains("mark")) return cell["mark"];
+  const std::string state = cell.at("state");
+  if (state == "fails" || state == "undecided") return state;
+  if (state != "holds" || !cell.value("applicable", true)) return "none";
+  const double demand =
+      number_of_json(cell.value("demand", cell.value("utilization", Json{}))).value_or(NAN);
+  return demand > 1 - card.value("wanted_headroom", kWantedHeadroom) ? "tight" : "holds";
 }
 
 void append_stored_measurement_rows(DataTable& table, const Json& designs) {
@@ -71,7 +84,11 @@ DataTable scorecard_table_for_latex(const Json& card) {
     table.columns.push_back({design.value("name", "")});
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
       const Json& cell = design.at("cells").at(i);
-      table.rows[i].emplace_back((cell.at("state") == "fails" ? "× " : "") +
+      const std::string mark = stored_cell_mark(cell, card);
+      table.rows[i].emplace_back((mark == "fails"       ? "× "
+                                  : mark == "tight"     ? "! "
+                                  : mark == "undecided" ? "? "
+                                                        : "") +
                                  cell.value("text", ""));
     }
   }
@@ -103,7 +120,7 @@ void add_scorecard_timelines(Json& section, std::span<const RunRecord> runs,
     }
     const Json& own = charts[static_cast<std::size_t>(run - runs.begin())];
     point["timeline"] = abridged_timeline(own.at("timeline"));
-    for (const char* name : {"challenge", "events", "moves", "missing"}) {
+    for (const char* name : {"challenge", "events", "moves", "missing", "skipped"}) {
       if (own.contains(name)) point[name] = own[name];
     }
   };
@@ -112,6 +129,14 @@ void add_scorecard_timelines(Json& section, std::span<const RunRecord> runs,
       for (Json& cell : design.at("cells")) {
         if (cell.contains("point")) add_to_cell(cell);
       }
+    }
+  }
+}
+
+void add_missing_marks(Json& scorecards) {
+  for (Json& card : scorecards) {
+    for (Json& design : card.at("designs")) {
+      for (Json& cell : design.at("cells")) cell["mark"] = stored_cell_mark(cell, card);
     }
   }
 }
@@ -138,7 +163,8 @@ std::string latex_scorecards(const Json& section) {
 
 std::string scorecard_caption_facts(const Json& section) {
   return without_prefix(section.at("scorecards").at(0).value("legend", ""), "Cells: ") +
-         "; shares are in percent, a cross marks a failure, and a dash a missing run";
+         "; shares are in percent, a cross marks a failure, ! too little headroom, and a dash a "
+         "missing run";
 }
 
 ProblemNotes stored_problem_notes(const Json& summary, std::span<const RunRecord> runs) {

@@ -32,4 +32,7 @@ std::string scorecard_caption_facts(const nlohmann::ordered_json& section);
 ProblemNotes stored_problem_notes(const nlohmann::ordered_json& summary,
                                   std::span<const RunRecord> runs);
 
+/// Gives the cells of an earlier release their `mark`.
+void add_missing_marks(nlohmann::ordered_json& scorecards);
+
 }  // namespace shardsim

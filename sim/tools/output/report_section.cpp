@@ -194,7 +194,7 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   for (const char* name : {"expect", "warnings"})
     section[name] = summary.value(name, Json::array());
   for (const char* name : {"setup", "ranking", "decision", "sharding", "not_modeled", "facts",
-                           "event_effects", "scorecards"}) {
+                           "findings", "scorecards"}) {
     if (summary.contains(name)) section[name] = summary[name];
   }
   if (summary.contains("assessment")) {
@@ -226,8 +226,15 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
                                     {"metric", part.metric},
                                     {"at_most", json_of_number(part.at_most.value_or(NAN))}});
   }
-  for (std::size_t i = 0; i < compared.size() && !slo.empty() && section.contains("ranking"); ++i)
-    section["points"][i]["holds"] = summary["ranking"].at("meets_slo").at(i).get<bool>();
+  const Json judged = summary.value("/assessment/designs"_json_pointer, Json::array());
+  for (std::size_t i = 0; i < compared.size() && section.contains("ranking"); ++i) {
+    if (!slo.empty()) {
+      section["points"][i]["holds"] = summary["ranking"].at("meets_slo").at(i).get<bool>();
+    } else if (section.contains("decision") && judged.size() == compared.size() &&
+               judged[i].contains("holds")) {
+      section["points"][i]["holds"] = judged[i]["holds"];
+    }
+  }
   section["settings"] = Json::array();
   const std::vector<std::string> titles = setting_titles(settings);
   for (std::size_t i = 0; i < settings.size(); ++i) {

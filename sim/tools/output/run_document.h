@@ -20,7 +20,7 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
                                 std::vector<std::string> searched = {},
                                 const MetricValues* deciding_run = nullptr);
 
-/// The same for reports, as {"simulated", "assumed", "assumptions"}. Null for a lab study.
+/// The same for reports, as {"simulated", "assumed", "assumptions", "given"}. Null for a lab study.
 nlohmann::ordered_json setup_json(const ConfigFile& config, const MetricValues& first_run,
                                   std::vector<std::string> searched = {},
                                   const MetricValues* deciding_run = nullptr);

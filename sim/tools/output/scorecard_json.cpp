@@ -30,6 +30,7 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
   for (const ScorecardCell& cell : design.cells) {
     cells.push_back({{"challenge", card.challenges[cells.size()]},
                      {"state", cell_state_name(cell.state)},
+                     {"mark", cell_mark_name(cell)},
                      {"text", text.cell_text(cell)},
                      {"reason", text.cell_reason(cell)},
                      {"applicable", cell.is_applicable}});

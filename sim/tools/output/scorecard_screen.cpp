@@ -152,16 +152,19 @@ class ScorecardGrids {
   }
 
  private:
-  /// A failure, or else the highest demand; undecided if any of these cells is.
+  /// A failure, or else the highest demand; undecided, or after errors, if any of these cells is.
   GridCell worst_of(const ScoredDesign& design, const std::vector<std::size_t>& challenges) const {
     using enum ScorecardCell::State;
     const auto is_undecided = [&](std::size_t c) { return design.cells[c].state == undecided; };
     const ScorecardCell& worst = design.cells[std::ranges::max(challenges, {}, [&](std::size_t c) {
       const ScorecardCell& cell = design.cells[c];
       return std::tuple{cell.state == undecided ? holds : cell.state, cell.is_applicable,
-                        cell.errors_before > 0, cell.demand()};
+                        cell.demand()};
     })];
-    GridCell shown = marked_cell(text_, worst);
+    ScorecardCell all = worst;
+    for (const std::size_t c : challenges)
+      all.errors_before = std::fmax(all.errors_before, design.cells[c].errors_before);
+    GridCell shown = marked_cell(text_, all);
     if (worst.holds() && std::ranges::any_of(challenges, is_undecided))
       shown.mark = GridMark::undecided;
     return shown;
@@ -271,6 +274,10 @@ void add_grids(Document& doc, const std::vector<TextGrid>& grids) {
 }
 
 }  // namespace
+
+Document scorecard_notes(const Ranking& ranking) {
+  return streaming_note(ranking).note(move_times_note(ranking, false));
+}
 
 Document scorecard_screen(const Ranking& ranking, Verbosity level,
                           const std::vector<std::string>& featured) {

@@ -13,4 +13,7 @@ namespace shardsim {
 Document scorecard_screen(const Ranking& ranking, Verbosity level,
                           const std::vector<std::string>& featured);
 
+/// What the cells of that screen omit or assume: work of streaming, and the speed of moves.
+Document scorecard_notes(const Ranking& ranking);
+
 }  // namespace shardsim

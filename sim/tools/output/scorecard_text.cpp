@@ -487,6 +487,19 @@ std::string_view cell_state_name(ScorecardCell::State state) {
   return kStates[static_cast<std::size_t>(state)];
 }
 
+GridMark mark_of(const ScorecardCell& cell) {
+  if (cell.state == ScorecardCell::State::fails) return GridMark::fails;
+  if (cell.state == ScorecardCell::State::undecided) return GridMark::undecided;
+  if (!cell.holds()) return GridMark::none;
+  return cell.has_headroom() ? GridMark::holds : GridMark::tight;
+}
+
+std::string_view cell_mark_name(const ScorecardCell& cell) {
+  constexpr std::array kMarks{"none", "holds", "tight", "fails", "undecided"};
+  return kMarks[static_cast<std::size_t>(cell.holds() && !cell.is_applicable ? GridMark::none
+                                                                             : mark_of(cell))];
+}
+
 std::string changing_recommendation_line(const Ranking& ranking) {
   if (ranking.scorecards.size() < 2 || !ranking.criteria.rank_by.empty()) return {};
   std::vector<std::pair<std::string, std::vector<std::string>>> choices;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/tools/output/text_grid.h"
 #include "sim/tools/output/trade_offs.h"
 #include "sim/tools/results/ranking.h"
 #include "sim/tools/results/ranking_lines.h"
@@ -62,6 +63,10 @@ class ScorecardText {
 
 /// The name of a cell's state in JSON and CSV.
 std::string_view cell_state_name(ScorecardCell::State state);
+
+GridMark mark_of(const ScorecardCell& cell);
+/// The name of that mark in JSON; "none" if the cell holds in a challenge that does not apply.
+std::string_view cell_mark_name(const ScorecardCell& cell);
 
 /// One sentence for several scorecards; empty for one, and under `rank_by`.
 std::string changing_recommendation_line(const Ranking& ranking);

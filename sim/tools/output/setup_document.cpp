@@ -256,6 +256,8 @@ nlohmann::ordered_json setup_json(const ConfigFile& config, const MetricValues& 
   nlohmann::ordered_json all{{"simulated", describe_simulated_setup(setup)},
                              {"assumed", assumptions_text(assumed)},
                              {"assumptions", assumptions_json(assumed)}};
+  if (std::string given = describe_given_values(setup); !given.empty())
+    all["given"] = std::move(given);
   if (const std::vector<AppliedOmission> omissions = omissions_of(config); !omissions.empty())
     all["not_modeled"] = not_modeled_json(omissions);
   return all;

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
-#include <span>
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
@@ -14,11 +13,11 @@
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/placement_setup.h"
 #include "sim/tools/output/placement_summary.h"
+#include "sim/tools/output/placement_sweep.h"
 #include "sim/tools/output/run_document.h"
 #include "sim/tools/results/metric_labels.h"
 #include "sim/tools/results/metric_text.h"
 #include "sim/tools/results/metric_values.h"
-#include "sim/tools/results/statistics.h"
 
 namespace shardsim {
 
@@ -249,65 +248,6 @@ Document array_metrics_as_tables(const Result& result) {
   return doc;
 }
 
-struct SweptColumns {
-  bool with_salts{};
-  bool has_range{};        ///< of the nodes' shares of the keys
-  bool is_for_terminal{};  ///< it then has only `changes`
-  std::vector<PlacementResults::Change> changes{};
-};
-
-/// The columns of a sweep's table, with the values of one strategy in one run.
-std::vector<std::pair<StrategyColumn, double>> swept_placement_values(const PlacementResults& p,
-                                                                      std::size_t strategy,
-                                                                      const SweptColumns& shown) {
-  const bool with_salts = shown.with_salts;
-  const PlacementResults::Strategy& s = p.strategies[strategy];
-  std::vector<std::pair<StrategyColumn, double>> all;
-  const auto add = [&](const StrategyColumn& c) {
-    all.emplace_back(c, p.metrics[s.path + c.metric]);
-  };
-  add({"keys", "/keys/max_over_mean", &format_as_multiple});
-  if (shown.has_range) {
-    add({"min", "/keys/min", &format_percent});
-    add({"max", "/keys/max", &format_percent});
-  }
-  add({with_salts ? "writes" : "load",
-       p.has_salted_keys() ? "/salted_load/max_over_mean" : "/load/max_over_mean",
-       &format_as_multiple});
-  if (with_salts) add({"reads", "/load/max_over_mean", &format_as_multiple});
-  if (p.has_salted_keys()) all.back().second = p.max_load_of_salted_reads(s);
-  const auto has = [&](const char* change) {
-    return !shown.is_for_terminal ||
-           std::ranges::contains(shown.changes, change, &PlacementResults::Change::metric);
-  };
-  if (has("add")) add({"add moves", "/add/keys_moved_fraction", &format_percent});
-  if (has("remove")) add({"remove moves", "/remove/keys_moved_fraction", &format_percent});
-  if (has("remove") && shown.is_for_terminal && shown.changes.size() == 1)
-    add({"receivers", "/remove/heirs", &readable_count});
-  return all;
-}
-
-/// Adds a row for each strategy at one point, with the means over its `seeds`.
-void add_swept_placement_rows(DataTable& table, const std::vector<TableCell>& point,
-                              std::span<const PlacementResults> seeds, const SweptColumns& shown) {
-  for (std::size_t s = 0; s < seeds[0].strategies.size(); ++s) {
-    std::vector<TableCell>& row = table.rows.emplace_back(point);
-    row.emplace_back(seeds[0].strategies[s].label);
-    const auto columns = swept_placement_values(seeds[0], s, shown);
-    for (std::size_t c = 0; c < columns.size(); ++c) {
-      const StrategyColumn& column = columns[c].first;
-      if (table.rows.size() == 1) table.columns.push_back({column.title, Align::right});
-      Series series;
-      for (const PlacementResults& p : seeds)
-        series.values.push_back(swept_placement_values(p, s, shown)[c].second);
-      const Estimate mean = mean_of(series, kDefaultAlpha);
-      const double scale = column.format == &format_percent ? 100 : 1;
-      row.emplace_back(column.format(mean.value) +
-                       (seeds.size() > 1 ? fmt::format(" ± {:.2f}", scale * mean.within) : ""));
-    }
-  }
-}
-
 }  // namespace
 
 bool is_study_result(const Result& result) {
@@ -316,65 +256,22 @@ bool is_study_result(const Result& result) {
 }
 
 Document placement_sweep_document(const ConfigFile& config, const std::vector<Result>& results) {
-  const std::vector<PlacementResults> runs(results.begin(), results.end());
-  const bool with_salts = std::ranges::any_of(runs, &PlacementResults::has_salted_keys);
-  const std::vector<std::string> swept = config.swept_settings();
-  DataTable table{.key_columns = swept.size() + 1};
-  for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
-  table.columns.push_back({"strategy"});
-  DataTable exported = table;
-  SweptColumns shown{
-      .with_salts = with_salts, .has_range = config.replications == 1, .is_for_terminal = true};
-  for (const PlacementResults& run : runs) {
-    for (const auto& change : run.shown_changes()) {
-      if (!std::ranges::contains(shown.changes, change.metric, &PlacementResults::Change::metric))
-        shown.changes.push_back(change);
-    }
-  }
-  std::vector<PlacementPoint> points;
-  PlacementStudySetup common = setup_of_placement_study(config.points[0], runs[0]);
-  for (std::size_t i = 0; i < runs.size(); i += config.replications) {
-    const PlacementStudySetup own = setup_of_placement_study(config.points[i], runs[i]);
+  PlacementSweep sweep{.settings = config.swept_settings(),
+                       .runs = {results.begin(), results.end()}};
+  PlacementStudySetup common = setup_of_placement_study(config.points[0], sweep.runs[0]);
+  for (std::size_t i = 0; i < results.size(); i += config.replications) {
+    const PlacementStudySetup own = setup_of_placement_study(config.points[i], sweep.runs[i]);
     std::erase_if(common.studied, [&](const std::string& part) {
       return !std::ranges::contains(own.studied, part);
     });
     for (const std::string& part : own.assumed) append_unique(common.assumed, part);
-    std::vector<TableCell> point;
-    std::vector<std::string> names;
-    for (const std::string& setting : swept) {
-      const std::string value = setting_text(config.points[i], setting);
-      if (!setting.ends_with("/virtual_nodes"))
-        names.push_back(exported.columns[point.size()].title + " " + value);
-      point.emplace_back(value);
-    }
-    points.push_back({join_with_commas(names), std::span{runs}.subspan(i, config.replications)});
-    add_swept_placement_rows(table, point, points.back().seeds, shown);
-    add_swept_placement_rows(exported, point, points.back().seeds, {with_salts});
+    std::vector<std::string>& values = sweep.values.emplace_back();
+    for (const std::string& setting : sweep.settings)
+      values.push_back(setting_text(config.points[i], setting));
   }
-  // The strategies' labels have the vnodes.
-  const auto vnodes = std::ranges::find(swept, "/lab/virtual_nodes") - swept.begin();
-  if (vnodes < std::ssize(swept)) {
-    table.columns.erase(table.columns.begin() + vnodes);
-    for (std::vector<TableCell>& row : table.rows) row.erase(row.begin() + vnodes);
-    --table.key_columns;
-  }
-  Document doc = common.header(config.name);
-  doc.blank_line().table(std::move(table), TableIn::terminal);
-  doc.table(std::move(exported), TableIn::markup);
-  std::string legend = "x is the imbalance (max/mean)";
-  if (shown.has_range) legend += "; min and max are a node's share of the keys";
-  if (with_salts) legend += "; a read goes to all salts, and counts against the unsalted mean";
-  const auto is_bound = [](const PlacementResults& p) {
-    return p.has_salted_keys() && !p.has_exact_salted_read_load();
-  };
-  if (std::ranges::any_of(runs, is_bound)) legend += " (a lower bound above 1,000 nodes)";
-  if (config.replications > 1)
-    legend += fmt::format("; {} seeds; ± is a 95% confidence interval", config.replications);
-  const auto key_count = [](const PlacementResults& p) { return p.metrics["/metrics/keys"]; };
-  doc.note(legend)
-      .value("Key hash", describe_key_hashes(runs[0]))
-      .value("Sampled", describe_key_sample(*std::ranges::max_element(runs, {}, key_count)));
+  Document doc = common.header(config.name).append(sweep.table_document());
   for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
+  const std::vector<PlacementPoint> points = sweep.points();
   for (const PlacementPoint& point : points) {
     if (!point.name.empty()) doc.heading(point.name, Verbosity::verbose);
     doc.chart(

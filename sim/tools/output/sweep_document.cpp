@@ -20,7 +20,6 @@
 #include "sim/tools/output/comparison_tables.h"
 #include "sim/tools/output/design_summaries.h"
 #include "sim/tools/output/end_state.h"
-#include "sim/tools/output/event_tables.h"
 #include "sim/tools/output/few_samples.h"
 #include "sim/tools/output/reason.h"
 #include "sim/tools/output/run_document.h"
@@ -28,6 +27,7 @@
 #include "sim/tools/output/scorecard_tables.h"
 #include "sim/tools/output/scorecard_text.h"
 #include "sim/tools/output/sweep_files.h"
+#include "sim/tools/output/sweep_findings.h"
 #include "sim/tools/output/table_width.h"
 #include "sim/tools/output/terminal.h"
 #include "sim/tools/output/verdict_block.h"
@@ -124,45 +124,6 @@ Document designs_document(const RankedSweep& ranked, const Decision& decision, V
     return legend_of_visible_marks(tables, t, level);
   });
   return has_details ? doc.append(busiest_nodes_document(ranked, level)) : doc;
-}
-
-Document events_document(const Ranking& ranking, Verbosity level) {
-  const DesignNames names{ranking};
-  const bool verbose = level == Verbosity::verbose;
-  const DataTable events = events_by_design_table(ranking, names, verbose);
-  Document doc;
-  if (!events.rows.empty()) {
-    const bool is_timeline = ranking.criteria.is_timeline;
-    doc.blank_line().table(events, is_timeline ? TableIn::all_but_csv : TableIn::terminal);
-    const DataTable of_best = events_of_best_design_table(ranking, names, verbose);
-    if (is_timeline && !of_best.rows.empty()) doc.blank_line().table(of_best, TableIn::terminal);
-    doc.note(event_columns_note(ranking.criteria.objective)).note(cut_short_note(ranking, names));
-  }
-  return doc.note(skipped_time_note(ranking));
-}
-
-/// The end state of a timeline's best design, under its first seed.
-Document end_state_document(const Ranking& ranking) {
-  if (!ranking.criteria.is_timeline || ranking.groups.size() != 1) return {};
-  const std::vector<LabeledText> state =
-      end_state_of(ranking.points[ranking.best].runs[0]->metrics);
-  if (state.empty()) return {};
-  Document doc;
-  doc.blank_line();
-  if (ranking.points.size() > 1)
-    doc.text(fmt::format("With \"{}\":", DesignNames{ranking}.name(ranking.best)));
-  for (const auto& [label, text] : state) doc.value(label, text);
-  return doc;
-}
-
-/// Says so if the designs are ranked by an unconfirmed max throughput.
-Document estimate_note(const Ranking& ranking) {
-  const auto is_estimate = [](const PointRuns& p) { return is_unconfirmed(p, kMaxThroughput); };
-  if (ranking.metric != kMaxThroughput || std::ranges::none_of(ranking.points, is_estimate))
-    return {};
-  return Document{}.note(
-      "Max throughput is an estimate, because expensive requests are too rare, or each node gets "
-      "too few requests, for a run to confirm it.");
 }
 
 /// What a sweep chose: "3 to 8 seeds of 800ms each (/duration sets the length)".
@@ -500,9 +461,8 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
     doc.blank_line()
         .append(designs_document(ranked, shown, level))
         .note(table_legend_text(ranked))
-        .append(estimate_note(ranked.ranking))
-        .note("Values that share a letter do not differ significantly.", Verbosity::verbose);
-    doc.append(events_document(ranked.ranking, level)).append(end_state_document(ranked.ranking));
+        .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
+        .append(sweep_findings(ranked.ranking, level));
   }
   doc.append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                  max_of("/metrics/workload/bad_rows")));

@@ -17,6 +17,7 @@
 #include "sim/tools/output/run_document.h"
 #include "sim/tools/output/scorecard_text.h"
 #include "sim/tools/output/sweep_document.h"
+#include "sim/tools/output/sweep_findings.h"
 #include "sim/tools/output/sweep_tables.h"
 #include "sim/tools/results/migrate.h"
 #include "sim/tools/runs/not_modeled.h"
@@ -148,6 +149,8 @@ std::string summary_json(const RankedSweep& ranked) {
     if (Json list = take_not_modeled(all["setup"]); !list.is_null())
       all["not_modeled"] = std::move(list);
     all["decision"] = decision_json(ranked.decision());
+    if (Json findings = sweep_findings(ranked.ranking).findings_json(); !findings.empty())
+      all["findings"] = std::move(findings);
     all["write_operations"] = write_operations_of(config);
   }
   all["assessment"] = assessment_json(ranked);

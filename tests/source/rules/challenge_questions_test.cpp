@@ -56,6 +56,7 @@ const Counts kExceptions{
     {"sim/tools/sweep/run_sweep.cpp", 2},
     {"sim/tools/output/sweep_document.cpp", 4},
     {"sim/tools/output/sweep_files.cpp", 1},
+    {"sim/tools/output/sweep_findings.cpp", 1},
     {"sim/tools/cli/why.cpp", 2},
 };
 
