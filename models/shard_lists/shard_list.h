@@ -74,7 +74,7 @@ struct ShardList {
 
 /// Parses the output of Elasticsearch's `_cat/shards?v`, CockroachDB's `SHOW RANGES WITH DETAILS`,
 /// Redis's `CLUSTER SHARDS` or `CLUSTER NODES`, Kafka's `kafka-topics --describe`, Cassandra's
-/// `nodetool describering`, or any table with shard and node columns; see docs/shard_lists.md.
+/// `nodetool describering`, or any table with shard and node columns; see docs/your_data.md.
 /// `display_name` identifies the file at `path` in messages. Throws UsageError, or RunError if the
 /// file can't be read.
 ShardList read_shard_list(const std::string& path, const std::string& display_name);

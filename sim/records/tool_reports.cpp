@@ -30,7 +30,7 @@ const ToolReport* find_tool_report(std::string_view line) {
                  "which only counts keys and slots"},
       ToolReport{{"estimated docs per chunk", ""},
                  "getShardDistribution()",
-                 "the MongoDB command in docs/shard_lists.md",
+                 "the MongoDB command in docs/your_data.md",
                  "which is a summary with rounded sizes"},
       ToolReport{{"%] ", " found so far "},
                  "`redis-cli --hotkeys` or `--bigkeys`",

@@ -21,7 +21,7 @@ struct BlindSpots {
 BlindSpots blind_spots_of(const Scenario& scenario);
 
 /// Ends the window of a challenge with a `demand_threshold`, and limits its verdict to what is
-/// certain by then. docs/run_length.md has the rules.
+/// certain by then. docs/method.md has the rules.
 class ShortRunWatch {
  public:
   ShortRunWatch(const Scenario& scenario, bool omits_rare_requests);

@@ -1,5 +1,5 @@
 // An example of a user-defined system: a website's session store, written at login and read on
-// every later page view. docs/extending.md explains it step by step.
+// every later page view. docs/library.md explains it step by step.
 #include "sessions.h"
 
 #include <models/store/service.h>

@@ -10,7 +10,7 @@
 #include "sim/tools/search/search_goal.h"
 
 // The search for the hardest value that meets a goal: the fewest nodes, caches or cores, or the
-// highest strength or rate. docs/searches.md has the method.
+// highest strength or rate. docs/method.md has the method.
 
 namespace shardsim {
 

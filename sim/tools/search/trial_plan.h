@@ -7,7 +7,7 @@
 namespace shardsim {
 
 // The warm-up and the window of a trial whose config states no times. They follow from the
-// demand and the time scales; docs/run_length.md has the rules.
+// demand and the time scales; docs/method.md has the rules.
 
 /// What a trial's window must measure.
 struct TrialShape {

@@ -1,4 +1,4 @@
-// Goal: the commands in docs/shard_lists.md produce correct shard lists. Method: run them in a
+// Goal: the commands in docs/your_data.md produce correct shard lists. Method: run them in a
 // shell in which each product's tool is a script that prints a sample in the tool's format.
 #include <gtest/gtest.h>
 
@@ -18,7 +18,7 @@ class ShardListManual : public ListedShards {
  protected:
   /// The first code block after `heading`.
   static std::string code_block_after(const std::string& heading) {
-    std::ifstream file{source_path("docs/shard_lists.md")};
+    std::ifstream file{source_path("docs/your_data.md")};
     const std::string page{std::istreambuf_iterator<char>{file}, {}};
     const std::size_t first = page.find('\n', page.find("```", page.find(heading + "\n"))) + 1;
     return page.substr(first, page.find("```", first) - first);
@@ -119,7 +119,7 @@ exec node -e 'const print = console.log, db = { orders: { aggregate: () => [
 }
 
 TEST_F(ShardListManual, DocumentedGenericShardTableImportsWithLeadersLoadsAndZones) {
-  const ShardList list = read(code_block_after("## Generic tables"));
+  const ShardList list = read(code_block_after("### Generic tables"));
   EXPECT_EQ(list.product_name(), "");
   ASSERT_EQ(leaders_of(list), (Names{"db1", "db2"}));
   EXPECT_EQ(list.shards[0].load, 1000);

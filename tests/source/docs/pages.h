@@ -74,7 +74,7 @@ inline void write_page(const std::string& page, const std::string& text) {
   std::ofstream{kRoot / page} << text;
 }
 
-/// Converts "docs/tour.md" to "docs_tour".
+/// Converts "docs/tutorial.md" to "docs_tutorial".
 inline std::string page_test_name(std::string page) {
   page.resize(page.size() - std::string_view{".md"}.size());
   std::ranges::replace(page, '/', '_');

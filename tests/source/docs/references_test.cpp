@@ -44,7 +44,7 @@ TEST(PublishedFigures, ReadmeStatesHowManyPublishedValuesTheConfigsCite) {
     }
   }
   EXPECT_GT(figures, 0U);
-  for (const char* page : {"README.md", "docs/tour.md"}) {
+  for (const char* page : {"README.md", "docs/tutorial.md"}) {
     EXPECT_EQ(regex_captures(read_entire_file(kRoot / page), "([0-9]+) figures from papers"),
               std::set{std::to_string(figures)})
         << page;

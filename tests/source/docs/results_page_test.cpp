@@ -186,7 +186,7 @@ std::string large_cluster_sections() {
 std::string scaling_sections(const ReferenceSections& sections) {
   std::string text =
       "\n## Scaling\n\nThese charts show where a mechanism stops scaling: [max "
-      "throughput](../docs/searches.md#max-throughput) "
+      "throughput](../docs/method.md#max-throughput) "
       "without any challenge, under one seed, and with [workloads of their "
       "own](../docs/designs.md#scaling-scenarios).\n";
   for (const DesignProblem& problem : kDesignProblems) {
@@ -267,7 +267,7 @@ std::string results_page(const ReferenceSections& sections) {
          "Six [scorecards](../docs/challenges.md), [consistent hashing](#consistent-hashing), "
          "[2,000 nodes](#on-2000-nodes), [scaling](#scaling) and [published "
          "results](#published-results), generated from "
-         "stored results. [Design problems](../docs/designs.md) explains the "
+         "stored results. [The manual](../docs/designs.md) explains the "
          "decisions, and [another page](scenarios.md) answers all built-in scenarios.\n" +
          scorecard_sections(sections) + lab_section(sections) + large_cluster_sections() +
          scaling_sections(sections) + published_section();
@@ -363,18 +363,18 @@ std::string two_choices_table() {
   return fmt::format("{}\n{}\n{}\n{}\n", header, rule, published, simulated);
 }
 
-TEST(ResultsPage, ReadmeStatesTheStoredBreakingPointsAndSkewExperiment) {
+void expect_generated_table(const std::string& name, const std::string& table) {
   constexpr std::string_view kStart = "<!-- generated from results/reference -->\n";
-  std::string page = read_entire_file(kRoot / "README.md");
-  std::size_t begin = 0;
-  for (const std::string& table :
-       {breaking_points_table(reference_sections()), two_choices_table()}) {
-    begin = page.find(kStart, begin);
-    ASSERT_NE(begin, std::string::npos);
-    begin += kStart.size();
-    page.replace(begin, page.find("<!-- end -->", begin) - begin, '\n' + table + '\n');
-  }
-  expect_generated_page("README.md", page);
+  std::string page = read_entire_file(kRoot / name);
+  ASSERT_TRUE(page.contains(kStart));
+  const std::size_t begin = page.find(kStart) + kStart.size();
+  page.replace(begin, page.find("<!-- end -->", begin) - begin, '\n' + table + '\n');
+  expect_generated_page(name, page);
+}
+
+TEST(ResultsPage, ManualStatesTheStoredBreakingPointsAndSkewExperiment) {
+  expect_generated_table("docs/designs.md", breaking_points_table(reference_sections()));
+  expect_generated_table("README.md", two_choices_table());
 }
 
 class ResultsOnLargeCluster : public testing::TestWithParam<DesignProblem> {

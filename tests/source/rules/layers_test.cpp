@@ -1,4 +1,4 @@
-// Goal: the sources and the diagram in docs/architecture.md follow the layers of
+// Goal: the sources and the diagram in docs/hacking.md follow the layers of
 // cmake/layers.cmake.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -141,7 +141,7 @@ std::string diagram_line(const Layer& layer) {
 }
 
 TEST(Layers, DiagramOfTheArchitectureShowsTheDeclaredLayers) {
-  std::string page = read_tree({"docs"}, {"/architecture.md"}).at(0).text;
+  std::string page = read_tree({"docs"}, {"/hacking.md"}).at(0).text;
   std::erase_if(page, [](unsigned char c) { return std::isspace(c) != 0; });
   std::string diagram;
   for (const Layer& layer : declared_layers()) diagram += diagram_line(layer);

@@ -1,6 +1,6 @@
 // Goal: a statement's measured cost and the product's overheads are charged once, at the node that
 // does the work. Method: runs with seed 1 and constant service times, against the sums of the
-// overheads in docs/sql_reference.md. Only the edges of a run and the sampled mean of an aggregate
+// overheads in docs/sql.md. Only the edges of a run and the sampled mean of an aggregate
 // are random; the tolerances are over 4 standard errors, so a test fails by chance with probability
 // below 1e-4.
 #include <gtest/gtest.h>

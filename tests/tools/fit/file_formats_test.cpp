@@ -331,7 +331,7 @@ TEST_F(FileFormats, RefusalOfAToolsReportNamesTheCommandToUseInstead) {
                   "h2:6379 (97...) -> 35 keys | 5462 slots | 1 slaves.\n",
                   "CLUSTER NODES"},
         {"Shard a at a/h1:27000\n data : 1GiB docs : 8 chunks : 2\n estimated docs per chunk : 4\n",
-         "docs/shard_lists.md"},
+         "docs/your_data.md"},
         {"[00.00%] Hot key 'a' found so far with counter 5\n"
          "[00.00%] Hot key 'b' found so far with counter 9\n",
          "redis-cli --scan"}}) {
