@@ -13,6 +13,7 @@ bool show_earlier_requests(Workload& workload, Rate rate, Duration max_age,
   // These ids are not those of the run, whose keys the caches must not know in advance.
   constexpr std::uint64_t kFirstId = std::uint64_t{1} << 62;
   constexpr std::uint64_t kPilotRequests = 1000;
+  // A cache that would need more than kMaxReads gets only kReadsForHotKeys, to save time.
   constexpr double kMaxReads = 50e6;
   constexpr double kReadsForHotKeys = 2e6;
   // The caches count as full after a round in which at most this share of lookups adds an entry.

@@ -4,6 +4,7 @@
 
 namespace shardsim {
 
+// Every step is flushed and replicated, unlike Vitess's writes before the commit.
 // NOLINTBEGIN(cppcoreguidelines-avoid-reference-coroutine-parameters): they outlive the tasks
 Task<Reply> run_two_phase_commit(Cluster& cluster, NodeId coordinator,
                                  DistributedTransaction& transaction) {

@@ -53,6 +53,7 @@ void PointMaintenance::schedule_block_merge(const Key& record, std::uint64_t blo
   merge_block_after_delay(record, block);
 }
 
+// Merges, like roll-ups, stay on a device's original replicas when a mitigation salts it.
 Process PointMaintenance::merge_block_after_delay(Key record, std::uint64_t block) {
   co_await simulation().delay(config_.merge_after);
   unmerged_.erase({.hash = block});

@@ -159,6 +159,8 @@ constinit const DatabaseProduct citus_product{
     .name = "citus",
     .summary = "Citus: PostgreSQL workers behind a coordinator",
     .facts = kCitusFacts,
+    // Indexes are local, and unique only together with the shard key:
+    // github.com/citusdata/citus_docs/blob/v12.1/faq/faq.rst
     .keys = {.why_one_hashed_column = "distributes a table by one column",
              .why_no_ordered_key = kAlwaysHashed,
              .why_no_split_by_sort_key = kKeepsPartitionWhole,

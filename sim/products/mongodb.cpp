@@ -111,6 +111,9 @@ constinit const DatabaseProduct mongodb_product{
     .name = "mongodb",
     .summary = "MongoDB: replica sets behind mongos",
     .facts = kMongoFacts,
+    // Indexes are local, and unique only together with the shard key. An application may maintain a
+    // lookup table instead: mongodb.com/docs/manual/core/sharded-cluster-requirements and
+    // mongodb.com/docs/v8.0/tutorial/enforce-uniqueness-on-non-shard-key-field
     .keys = {.why_one_hashed_column = "hashes at most one field of a shard key",
              .why_no_lookup_index = kHasOnlyLocalIndexes},
     .own_database = "mongodb",
