@@ -27,7 +27,9 @@ namespace shardsim {
 
 namespace {
 
-/// Converts the reference machine's time for a point's events to this machine's.
+/// Converts the reference machine's time for a point's events to this machine's. A pilot run may
+/// last only 20 ms, so a brief stall of the machine can make the result several times too high.
+/// It sees no retries or extra time of a saturated cell, which can take several times as long.
 double on_this_host_s(double reference_s, const RunEstimate& run) {
   return reference_s * run.pilot.each_event_s / kReferenceSecondsPerEvent;
 }
