@@ -1,6 +1,9 @@
 """Hatchling hook that adds the static binary to the wheel.
 
 SHARDSIM_WHEEL_BINARY names a prebuilt standalone binary. Without it, CMake compiles one.
+
+Without access to PyPI, install Debian's python3-pandas, python3-hatchling, python3-pip and python3-venv. Then create
+the environment with --system-site-packages, and run `pip install --no-build-isolation .` in it.
 """
 
 import os

@@ -1,3 +1,6 @@
+// On a resharded Valkey 9.1 cluster, the key counts by this map equaled each node's DBSIZE. A slot
+// in migration counts at its source. Adding or removing nodes also evens out an uneven map, so the
+// data moved can differ from the printed ideal, which assumes an even one.
 #include "models/shard_lists/slot_map.h"
 
 #include <fmt/format.h>

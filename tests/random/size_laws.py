@@ -11,6 +11,9 @@ with limited disks. It then checks one law; 18 consecutive seeds cross the six s
 A seed always gives the same result, so nothing fails by chance. A violation prints its seed and config.
 
     tests/random/size_laws.py BINARY --seeds $(seq 60)
+
+One of those 60 sizes misses its p99 by 6%: rare posts of a large author cause bursts, which a short cell
+underestimates.
 """
 import argparse
 import concurrent.futures

@@ -10,6 +10,9 @@ The exit status is 1 if a cell holds with headroom although its long run fails. 
 same result; docs/reality.md has the rates of disagreement.
 
     tests/random/verdicts.py BINARY --seeds $(seq 200)
+
+Utilization is noisy where a few expensive requests make much of the load, since `min_requests` counts all requests
+alike. With 50 dashboards of 11 ms in a window, one cell held at 82% although its hottest core was offered 100%.
 """
 import argparse
 import collections

@@ -7,6 +7,13 @@
 
 `measure` needs Debian's memcached and nutcracker (twemproxy), and starts them on 127.0.0.1. Its
 client reads look-aside from a store in the same process, and treats a cache's error as a miss.
+
+Each row of measured/caches.csv was measured once, for 25 s, with Varnish 7.1, nginx 1.22, Redis 7.0, memcached 1.6,
+twemproxy 0.5 or Go's singleflight. Behind them, 16 FIFO shards slept for an exponential 20 ms, and a reply after 2 s
+was an error. Varnish and nginx ran three times slower in every respect. The stampede of the last row is simulated as
+`look_aside`, where late replies fill nothing; `read_through` gives 82.4% hits, against the measured 81.1%. On
+memcached, a miss with its fill took 2.1, 2.1 and 2.6 times the CPU time of a hit, and `per_fill` is fitted to the
+median. A host that fails silently, instead of refusing connections, was not measured.
 """
 
 import argparse

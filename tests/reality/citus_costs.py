@@ -6,6 +6,11 @@
 Each application in citus/ runs on plain PostgreSQL, whose export `fit` reads. All predictions are written
 before any CPU time is measured. pgbench then drives the plain server, and Citus with 2 and 4 workers. The
 servers listen on the loopback interface, and have their data in a temporary folder. It takes a few minutes.
+
+Only Django's statements are an independent test: the model's form was fitted to a larger help desk. Statements have
+the shard key wherever needed, and `fit` runs without --cpu. The stored rounds ran on busy cores and were up to 1.9x
+apart. Commit costs vary with the machine's state: unsharded TPC-B took 502 to 835 us. Clients that connect to the
+workers were not measured.
 """
 
 import argparse

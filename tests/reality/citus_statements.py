@@ -3,6 +3,11 @@
 
 Prints each statement for which Citus and shardsim disagree on whether it runs, and exits with 1 if there is one.
 Citus must be installed. With --record, the cases that have no verdict of Citus get one.
+
+Of the 144 statements that were tried on Citus 13.2, 56 were not used to write the rules. Whether a transaction may
+write a reference table after a multi-shard write depends on Citus's connection count, so that rule covers only writes
+that stay multi-shard once changed. In the separate test with HyperKitty 1.3.7, each statement was tried once alone,
+after the best plan's DDL; changed statements were not run.
 """
 
 import argparse

@@ -10,6 +10,11 @@ Steps can be combined, and each replaces its files in measured/. An application 
 `feed` over Redis. It routes a round's requests first, and then replays them server by server, so that servers do not
 evict each other from the CPU's caches. They listen on free loopback ports, with their data (2 GB) in a temporary
 folder. Calibrate and measure under the same background load. All steps take a few minutes per mix.
+
+The default mix was known when `fit` was developed. The second has 60% lists and 8% writes for orders, and 15% posts
+instead of 2% for the feed. It ran at a load average of 8 to 13, and a repeat (measured/feed_second_repeat_*) took 1.3x
+to 2.2x the CPU time. `fit` needs an idle machine, so it got measured CPU times but constructed durations, except for
+the default mix of orders.
 """
 
 import argparse

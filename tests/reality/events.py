@@ -7,6 +7,10 @@
 
 Needs pymongo and, to measure, the servers (conda-forge: pymongo, mongodb, valkey-server), 10 GB of memory,
 15 GB of disk and 20 minutes. The servers listen on 127.0.0.1 only.
+
+Valkey has four shards at RF 2, and MongoDB two at RF 3, with default timeouts. A killed replica restarts empty after
+1 s, and its rebuild is timed from the kill. Writes have a timeout of 1 s and no retries. Compilers of lower priority
+shared the cores during the stored measurements.
 """
 
 import argparse

@@ -10,6 +10,10 @@ Steps can be combined, and each replaces its file in measured/. A cell is a desi
 client routes a cell's requests at RF 3, and then replays them server by server. Only `calibrate` and `measure` need
 `prometheus` on the PATH; `apt-get download prometheus` and `dpkg -x` provide it without starting a service. The
 servers listen on free loopback ports. Measuring takes about two CPU-minutes.
+
+The stored measurements have 20,000 series and ran at a load average of 9 to 15, so the designs' totals are not
+separated. 200 reports fill a default remote write. Requests were sent back to back, and `fit` got their CPU times at
+constructed loads. Latency, disk reads and compaction were not measured.
 """
 
 import argparse

@@ -5,6 +5,8 @@ The runs are judged from their result files, independently of the simulator's ow
 per design, and exits with 1 if any is refuted. Seeds are fixed, so a rerun has no false positives.
 
 docs/reality.md reports 100 seeds each from 100, 1000 and (held out) 4000, and the adaptive seeds 10001 to 10060.
+
+At commit b473cf95, 57 of those 60 adaptive designs held, and the value was too low for three.
 """
 import argparse
 import json

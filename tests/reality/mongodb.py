@@ -8,6 +8,10 @@
 Measuring needs mongod, mongos and pymongo (conda-forge: mongodb, pymongo), and takes seven minutes
 on an otherwise idle machine. The servers listen on 127.0.0.1 only. Costs are calibrated on queries
 that reach one shard; only the router's cost per shard also uses a get that reaches all four.
+
+Shards are single nodes behind one mongos. They share the cores, so throughput is inferred from CPU time. The mix `feed`
+has 30% inserts, 20% gets by ID, 40% reads of a user's latest 20 rows and 10% of a tenant's last hour; `lookup` has 5%,
+80%, 10% and 5%. Charging a scatter-gather get one `get` per shard, not a `scan`, was fitted to these measurements.
 """
 
 import argparse

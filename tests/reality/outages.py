@@ -6,6 +6,10 @@
     tests/reality/outages.py table      writes the table from both
 
 Needs pymongo and, to measure, redis-server and mongod, and 15 minutes. The servers listen on 127.0.0.1 only.
+
+Redis has four shards at RF 2, and MongoDB one at RF 3, under the load of events.py. Compilers shared the cores during
+the stored measurements; Redis and its client had real-time priority. The overload pipelines scripts of 2 ms to one
+master. MongoDB's was not measured, since its capacity varies with the load on these cores.
 """
 
 import argparse

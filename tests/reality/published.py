@@ -5,6 +5,11 @@
 
 One replica group runs a benchmark's mix at a low rate. Its CPU time per operation, times the published rate, gives the
 vCPUs that the benchmark would need. Nothing is calibrated.
+
+Replicas of a primary count as machines of its size, and routers are left out. Where a source is silent, records have
+100 bytes, and Cassandra uses QUORUM. MongoDB's benchmark ran without sharding. Kafka's six cores are physical, and
+are not doubled, because the benchmark only bounds the CPU time from above. Mimir's cores include all its components;
+Prometheus's costs alone would be 7x too low. Citus workers also pay for each task, which only a schema includes.
 """
 
 import argparse

@@ -7,6 +7,9 @@
 Values are random bytes, and each table has only its primary key. Measuring needs redis-server, PostgreSQL's server, or
 mongod, mongos and pymongo (conda-forge: mongodb, pymongo), and takes up to two minutes. The servers listen on
 127.0.0.1 only.
+
+Values have 400 B or 64 KiB. MongoDB had 32 clients and the others one; compilers shared the two vCPUs (Xeon, 2.0 GHz).
+The preset `mongodb` takes its costs per further row from mongodb.py; here they were 2.0 to 2.6 times as high.
 """
 
 import argparse

@@ -7,6 +7,10 @@
 
 Four masters with one replica each listen on the loopback interface, with default settings and no
 snapshots. Measuring takes up to ten minutes, mostly for joins and failovers, and needs an idle machine.
+
+Only the 5 ms per slot were calibrated on joins; the largest join was predicted beforehand. It is underestimated because
+each ten-key call took 0.5 to 0.8 ms, against 0.15 ms of modeled round trips. Saturation slowed joins fivefold. The
+masters' delay in agreeing on a failure, 30% of their timeout, was fitted to failovers on a saturated machine.
 """
 
 import argparse

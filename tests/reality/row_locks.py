@@ -7,6 +7,9 @@
 Clients update one of N rows at random. The server listens on a Unix socket in a temporary folder,
 and shares all cores with pgbench. Service times are calibrated on the largest table only, where
 writes do not contend. Measuring takes three minutes on an otherwise idle machine.
+
+The CPU time is calibrated with 16 clients, and the flush time with one. The model's costs are constant, whereas on one
+row an update took five times the CPU time with 16 clients as with one, and busy cores tripled the flush time.
 """
 
 import argparse

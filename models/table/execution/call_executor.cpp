@@ -1,3 +1,10 @@
+// Simplifications of the model:
+// - A call whose coordinator crashes releases its row locks, even while it is in doubt.
+// - Two-phase commit has the steps of Vitess, except on Citus.
+// - Under Citus, an update of a list of keys takes no table lock, and inserts do not wait for one.
+// - Reference tables migrate like sharded rows, and their reads try only one shard.
+// - A routed join costs one seek per table and the rows that it reads. On a split tenant it reads
+//   every salt, and assumes that joined rows have the same one.
 #include "models/table/execution/call_executor.h"
 
 #include <algorithm>

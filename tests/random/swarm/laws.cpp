@@ -1,3 +1,10 @@
+// The laws have these exemptions:
+// - Partition loads are checked exactly only in kv_store without retries, caches or hot keys, and
+//   otherwise by bounds.
+// - After failures, read units have no upper bound.
+// - Stored copies of hot keys are counted only in kv_store.
+// - Restored bytes are not checked in runs with other migrations, nor a planner's progress in runs
+//   with disk losses.
 #include "tests/random/swarm/laws.h"
 
 #include <fmt/format.h>

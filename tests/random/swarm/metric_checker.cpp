@@ -1,3 +1,9 @@
+// The laws of laws.h cover stored bytes, partition loads, capacity units and the share moved. The
+// checker trusts the store on which rows a scan or a cached page contains. It does not recompute:
+// - sampled runs, and estimates such as the imbalance baselines, the causes of waits, the share of
+//   keys lost or unavailable, and the utilization of log consumers and quotas;
+// - leader imbalance, writes dropped in a failover, thrashing, the p99 before a rebalance, and a
+//   system's other own metrics.
 #include "tests/random/swarm/metric_checker.h"
 
 #include <fmt/format.h>
