@@ -319,8 +319,8 @@ test('the keyboard works every control, and the address restores what it chose',
   await page.setViewport({ width: desktop, height: 900 });
   await visit(`#${problems.kv_store.long}`);
   await page.focus('nav.problems a:last-child');
-  // The challenge, four sliders with their fields, and the designs.
-  for (const key of /** @type {const} */ (['ArrowRight', 'ArrowRight', 'End', 'ArrowRight', 'End', 'ArrowRight', 'End', 'ArrowLeft', 'End', 'ArrowUp', 'ArrowUp'])) {
+  // The challenge, three buttons that add events, four sliders with their fields, and the designs.
+  for (const key of /** @type {const} */ (['ArrowRight', 'Shift', 'Shift', 'Shift', 'ArrowRight', 'End', 'ArrowRight', 'End', 'ArrowRight', 'End', 'ArrowLeft', 'End', 'ArrowUp', 'ArrowUp'])) {
     await page.keyboard.press('Tab');
     await page.keyboard.press(key);
   }
@@ -370,7 +370,7 @@ test('a run that exceeds its estimate stops at the limit, and its worker takes t
     };
   });
   await finished();
-  assert.deepEqual(await textsOf('.outcome strong'), ['Too long for the browser', '✓ holds']);
+  assert.match((await textsOf('.outcome strong')).join('; '), /^Too long for the browser; ✓ holds: \d+%$/);
   assert.equal(await countOf('.nodes svg[aria-hidden]'), 1);
   await press('[value=normal]', 'Space');
   await finished();
@@ -389,7 +389,7 @@ test('an old link opens the placements, and the browser’s history leads back t
 
 test('the page opens on a finished example, even without WebAssembly', async () => {
   await open('', () => Reflect.deleteProperty(globalThis, 'WebAssembly'));
-  assert.match(await textOf('.verdict'), /fails and .* holds/);
+  assert.deepEqual(await marks(), ['fails', 'holds']);
   assert.match(await textOf('.status'), /no WebAssembly/);
   assert.equal(await countOf('.nodes .hot'), 3);
   await visit('#problem=orders');

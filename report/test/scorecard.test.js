@@ -94,7 +94,7 @@ test('a sweep opens with each design’s worst utilization, its failures and the
   assert.doesNotMatch(svg, /<img|<i>|NaN/);
 
   const page = await openPage(browser, join(folder, 'rate.html'), 380);
-  assert.ok(await page.$('.figures:has(.threshold) + .scorecard'));
+  assert.ok(await page.$('.figures:has(.threshold) ~ .scorecard'));
   assert.deepEqual(await page.evaluate(badLabels), []);
   shardsim('report', 'rate', '--format', 'markdown', '--paper');
   assert.equal(read('report.md').match(/^!\[/gm)?.length, 4);
