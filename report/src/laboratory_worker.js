@@ -120,7 +120,8 @@ export function workerOf(packed, answered, progressed) {
     clearTimeout(timer);
     timer = setTimeout(giveUp, Math.max(0, begun + patience - performance.now()));
   };
-  begin();
+  // Copying the module to a worker would delay the stored first answer.
+  setTimeout(() => worker || begin());
   return {
     ask,
     cancel: () => ask(null),
