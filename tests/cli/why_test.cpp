@@ -265,7 +265,7 @@ TEST(Why, CountsRequestsUnansweredAtTheEnd) {
 TEST(Why, NamesASaturatedConsumerAndAChangeThatRelievesIt) {
   const InFreshFolder folder{"why_consumer"};
   std::ofstream{"c.json"} << R"({ "system": "analytics", "duration": "200ms", "warmup": "50ms",
-    "cluster": { "nodes": 6, "node": { "service": { "append": "3us" } } },
+    "cluster": { "nodes": 6, "node": { "service": { "append": "3us", "write_kib": "0s" } } },
     "workload": { "arrivals": { "rate": "150k/s" }, "mix": { "event": 1 },
       "keys": { "count": 1000, "distribution": {
         "hotspot": { "hot_keys": 0.001, "hot_requests": 0.9 } } } } })";

@@ -86,7 +86,8 @@ class FirstAttempts(CommandTest):
         self.assert_within(cell["errors"], 1 / 6, 0.2)
 
     def test_lost_disk_without_replicas_shows_its_errors_and_offers_no_sizing(self):
-        text = self.words("run", "feed", "--design=hybrid", "--challenge=lost disk", replicas=1)
+        text = self.words("run", "feed", "--design=hybrid", "--challenge=lost disk", replicas=1,
+                          **{"cluster.failure_detection": "200ms"})
         self.assertRegex(text, r"errors while .* adapting .* hybrid [1-9][\d.]*%")
         self.assertNotIn("--fewest-nodes", text)
 

@@ -28,14 +28,16 @@ constexpr const char* kTimeToAdapt = "/challenge/adapt";
 constexpr const char* kPlacementOfDesign = "/store/placement";
 constexpr const char* kStrategyOfDesign = "/store/placement/strategy";
 
-/// Whether other nodes must take over the work of some that fail as the challenge begins.
+/// Whether nodes fail as the challenge begins, and the cluster must detect that. Even without
+/// replicas, the retries until then would look like a lasting overload.
 bool begins_with_failover(const Scenario& scenario) {
   const SystemProperties system = scenario.system_properties();
-  return system.replicas > 1 && std::ranges::any_of(scenario.events, [&](const EventConfig& e) {
-           const bool ends_undetected = e.lasting && *e.lasting <= system.failover_time &&
-                                        !(system.has_leaders && e.crashes_nodes());
-           return e.makes_nodes_unreachable() && e.at == scenario.challenge.at && !ends_undetected;
-         });
+  const bool elects = system.has_leaders && system.replicas > 1;
+  return std::ranges::any_of(scenario.events, [&](const EventConfig& e) {
+    const bool ends_undetected =
+        e.lasting && *e.lasting <= system.failover_time && !(elects && e.crashes_nodes());
+    return e.makes_nodes_unreachable() && e.at == scenario.challenge.at && !ends_undetected;
+  });
 }
 
 std::string slow_failover_line(const ConfigFile& config, const Point& point,
@@ -191,7 +193,8 @@ void ProblemFit::allow_for_failover(Point& point, ReadScenario& read) {
   const Duration needed = time_to_recover(scenario);
   if (needed <= scenario.challenge.adapt) return;
   if (has_fixed_time_to_adapt(point, scenario)) {
-    if (scenario.system_properties().failover_time > scenario.challenge.adapt)
+    const SystemProperties system = scenario.system_properties();
+    if (system.replicas > 1 && system.failover_time > scenario.challenge.adapt)
       config_.notes.slow_failovers[point.values] = slow_failover_line(config_, point, scenario);
     return;
   }
