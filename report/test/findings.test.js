@@ -28,13 +28,13 @@ after(() => tidyUp(browser, folder));
 /** @param {import('puppeteer-core').Page} page @param {string} selector */
 const textsOf = (page, selector) => page.$$eval(selector, (all) => all.map((e) => e.textContent.replaceAll('\u00a0', ' ')));
 
-/** @param {string} out a result @param {number} [width] */
+/** @param {string} out a result @param {number} [width] @returns {Promise<import('puppeteer-core').Page>} */
 function pageOf(out, width) {
   shardsim('report', out, '--out', `${out}.html`);
   return openPage(browser, join(folder, `${out}.html`), width);
 }
 
-/** The values with a unit in a text. @param {string} text */
+/** The values with a unit in a text. @param {string} text @returns {string[]} */
 const valuesIn = (text) => text.match(/(?<![\w.])\d+(\.\d+)?(%|x|ms|us|k)(?!\w)/g) ?? [];
 
 const selection = ['--design', 'by customer', '--design', 'by order ID', '--challenge', 'huge customers', '--challenge', 'join'];
@@ -52,7 +52,7 @@ const commands = {
 for (const [kind, command] of Object.entries(commands)) {
   test(`${kind}: each value of the record is stored or printed, and the page has those of the terminal’s verdict`, async () => {
     const out = ['run', 'placements', 'capacity', 'sizing'].includes(kind) ? `${kind}_result.json` : kind;
-    const printed = shardsim(...command, '--out', out);
+    const printed = String(shardsim(...command, '--out', out));
     const known = new Set(valuesIn(`${printed} ${read(out.endsWith('.json') ? out : `${out}/summary.json`)}`));
     const page = await pageOf(out);
     const shown = valuesIn((await textsOf(page, '.answer, .findings td, .findings dd, .scorecard .value')).join(' '));

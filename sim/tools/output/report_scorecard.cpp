@@ -52,7 +52,7 @@ std::string scorecard_cell_values(const Json& cell) {
 /// Summaries of earlier releases have no marks.
 std::string stored_cell_mark(const Json& cell, const Json& card) {
   if (cell.contains("mark")) return cell["mark"];
-  const std::string state = cell.at("state");
+  std::string state = cell.at("state");
   if (state == "fails" || state == "undecided") return state;
   if (state != "holds" || !cell.value("applicable", true)) return "none";
   const double demand =
